@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { ByteReader, ByteWriter, utf8Decode, utf8Encode } from './bytes'
+import { ByteReader, ByteWriter, fromHex, toHex, utf8Decode, utf8Encode } from './bytes'
 
 describe('varints', () => {
   it('give back all safe integers, however many were written', () => {
@@ -57,4 +57,12 @@ describe('a reader', () => {
       expect(reader.at).toBeLessThanOrEqual(bytes.length)
     }))
   })
+})
+
+it('hexadecimal text has two digits for each byte, however many, and gives the bytes back', () => {
+  const bytes = Uint8Array.from({ length: 200_001 }, (_, i) => i % 257)
+  const text = Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
+  expect(toHex(bytes)).toBe(text)
+  expect(toHex(fromHex(text.toUpperCase()))).toBe(text)
+  expect(fromHex('00a9ff')).toEqual(Uint8Array.of(0, 0xa9, 0xff))
 })

@@ -212,7 +212,8 @@ export function utf8Encode(text: string): Uint8Array {
     }
     out[at++] = 0x80 | (code & 0x3f)
   }
-  return out.subarray(0, at)
+  // A view of a small array costs more than a copy.
+  return out.slice(0, at)
 }
 
 /** The text, or null where the bytes are not UTF-8 (overlong forms and surrogates included). */
@@ -239,10 +240,31 @@ export function utf8Decode(bytes: Uint8Array): string | null {
   return text
 }
 
-const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
+const HEX_DIGITS = '0123456789abcdef'
+/** A call takes only a limited number of arguments. */
+const HEX_PIECE_BYTES = 4_096
 
+/** The text is made in one piece: text that was joined digit by digit is slow as the key of a map. */
 export function toHex(bytes: Uint8Array): string {
+  const { length } = bytes
   let text = ''
-  for (const byte of bytes) text += HEX[byte] as string
+  for (let from = 0; from < length; from += HEX_PIECE_BYTES) {
+    const codes = new Array<number>(2 * Math.min(HEX_PIECE_BYTES, length - from))
+    for (let at = 0; at < codes.length; at += 2) {
+      const byte = bytes[from + at / 2] as number
+      codes[at] = HEX_DIGITS.charCodeAt(byte >> 4)
+      codes[at + 1] = HEX_DIGITS.charCodeAt(byte & 15)
+    }
+    text += String.fromCharCode(...codes)
+  }
   return text
+}
+
+/** `hex` holds pairs of hexadecimal digits, in either case. */
+export function fromHex(hex: string): Uint8Array {
+  // The low four bits of the code of '7' are 7; those of 'a' and 'A' are 1, and letters have bit 6 set.
+  const digit = (code: number): number => (code & 15) + 9 * (code >> 6)
+  const bytes = new Uint8Array(hex.length >> 1)
+  for (let i = 0; i < bytes.length; i++) bytes[i] = (digit(hex.charCodeAt(2 * i)) << 4) | digit(hex.charCodeAt(2 * i + 1))
+  return bytes
 }

@@ -1,5 +1,5 @@
 export { AssertionError, assert, present, unreachable } from './assert'
-export { ByteReader, ByteWriter, readWhole, toHex, utf8Decode, utf8Encode } from './bytes'
+export { ByteReader, ByteWriter, fromHex, readWhole, toHex, utf8Decode, utf8Encode } from './bytes'
 export { crc32 } from './crc32'
 export { Inflights } from './inflights'
 export { fromJson, toJson, toPublicJson } from './json'

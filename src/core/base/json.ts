@@ -2,11 +2,11 @@
  * JSON for values that hold 64-bit integers: a bigint travels as {"$bigint":"123"}, a byte array as {"$bytes":"hex"}.
  * Used wherever structured clone is not at hand (WebSocket, standard output, SQLite).
  */
-const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
+import { fromHex, toHex } from './bytes'
 
 function pack(this: unknown, _key: string, value: unknown): unknown {
   if (typeof value === 'bigint') return { $bigint: value.toString() }
-  if (value instanceof Uint8Array) return { $bytes: Array.from(value, (byte) => HEX[byte]).join('') }
+  if (value instanceof Uint8Array) return { $bytes: toHex(value) }
   return value
 }
 
@@ -16,10 +16,7 @@ function unpack(_key: string, value: unknown): unknown {
   if (keys.length !== 1) return value
   const record = value as Record<string, unknown>
   if (typeof record['$bigint'] === 'string' && /^-?\d{1,40}$/.test(record['$bigint'])) return BigInt(record['$bigint'])
-  if (typeof record['$bytes'] === 'string' && /^([0-9a-f]{2})*$/.test(record['$bytes'])) {
-    const hex = record['$bytes']
-    return Uint8Array.from({ length: hex.length / 2 }, (_, i) => Number.parseInt(hex.slice(i * 2, i * 2 + 2), 16))
-  }
+  if (typeof record['$bytes'] === 'string' && /^([0-9a-f]{2})*$/.test(record['$bytes'])) return fromHex(record['$bytes'])
   return value
 }
 

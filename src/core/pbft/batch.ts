@@ -13,7 +13,7 @@ export const ITEM_OVERHEAD_BYTES = 9
 export const EMPTY_BATCH = Uint8Array.of(0)
 
 export function makeItem(group: Group, kind: ItemKind, data: Uint8Array): Item {
-  return { kind, data, id: toHex(group.itemDigest(KINDS.indexOf(kind), data).subarray(0, ID_BYTES)) }
+  return { kind, data, id: toHex(group.itemDigest(KINDS.indexOf(kind), data).slice(0, ID_BYTES)) }
 }
 
 export function encodeBatch(items: readonly Item[]): Uint8Array {

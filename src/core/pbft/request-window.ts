@@ -3,7 +3,7 @@
  * window is part of the checkpointed state. Past the window, and for a request that is asked for again on purpose, the state machine's
  * sessions answer.
  */
-import { toHex } from '../base'
+import { fromHex, toHex } from '../base'
 import { ID_BYTES } from './batch'
 import { REQUEST_WINDOW } from './limits'
 
@@ -44,12 +44,7 @@ export class RequestWindow {
   }
 
   encode(): Uint8Array {
-    const bytes = new Uint8Array(this.#ids.size * ID_BYTES)
-    let at = 0
-    for (const id of this.#ids) {
-      for (let i = 0; i < ID_BYTES; i++) bytes[at++] = Number.parseInt(id.slice(i * 2, i * 2 + 2), 16)
-    }
-    return bytes
+    return fromHex([...this.#ids].join(''))
   }
 
   /** Null where the bytes are no window. */

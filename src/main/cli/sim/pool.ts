@@ -2,6 +2,9 @@
 import { Worker } from 'node:worker_threads'
 import type { Answer, Job } from './jobs'
 
+/** Nearly everything that a run allocates is garbage at its end. With this much room, little of it is copied before that. */
+const YOUNG_GENERATION_MB = 384
+
 export interface PoolOptions {
   readonly workerFile: string
   readonly jobs: number
@@ -20,7 +23,7 @@ export async function runPool({ workerFile, jobs, next, onAnswer, stop }: PoolOp
   const work = async (): Promise<void> => {
     const first = stop.aborted ? null : next()
     if (first === null) return
-    const worker = new Worker(workerFile, { workerData: shared })
+    const worker = new Worker(workerFile, { workerData: shared, resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB } })
     try {
       await new Promise<void>((resolve, reject) => {
         worker.on('error', reject)
