@@ -43,6 +43,13 @@ export interface EndedAgent {
   readonly signal: string | null
 }
 
+export interface BacklogPage {
+  /** The keeper's monotonic clock, which also dates the observations. */
+  readonly nowMs: number
+  /** Observations, one a line, deflated, as base64; null if there are no newer ones. */
+  readonly packed: string | null
+}
+
 export const keeperContract = {
   /** The names of the clusters that have a folder here. */
   'folders.list': call<readonly string[]>()(v.object({}), HOST_ERRORS),
@@ -62,6 +69,8 @@ export const keeperContract = {
   'agent.start': call<StartedAgent>()(v.object({ name: folder, program: v.exactOptional(program) }), HOST_ERRORS),
   /** `message` is one of contract/agent.ts. Answers with what the agent replies, or at once where no reply belongs to it. */
   'agent.tell': call<unknown>()(v.object({ ...agent, message: v.unknown() }), ['wrong-state']),
+  /** What a member said in the last hour: the oldest page with something newer than `afterMs`. */
+  'agent.backlog': call<BacklogPage>()(v.object({ name: folder, afterMs: v.number() }), []),
   'agent.signal': call<null>()(v.object({ ...agent, signal: v.picklist(['SIGKILL', 'SIGSTOP', 'SIGCONT']) }), ['wrong-state', 'unsupported']),
   /** No cluster needs this host any longer: everything of Quorate goes, unless another console has a cluster here. Answers whether it goes. */
   'keeper.leave': call<boolean>()(v.object({}), []),

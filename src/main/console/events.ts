@@ -3,9 +3,13 @@ import type { ConsoleSentenceKey } from '../../contract/console-sentences'
 import type { RecordedEvent } from '../../contract/history'
 import type { Operation } from '../../contract/operations'
 import type { Fault, SandboxNode } from '../../contract/sandbox'
+import type { ClusterEvent } from '../../core/observe'
 
 export type NewEvent = Omit<RecordedEvent, 'id'>
 type Parameters = RecordedEvent['sentence']['parameters']
+
+/** A gap shorter than this is not worth a line in the list of events. */
+export const GAP_TOLD_FROM_MS = 10_000
 
 interface About {
   readonly atMs: number
@@ -18,6 +22,8 @@ export function consoleEvent(kind: string, key: ConsoleSentenceKey, about: About
   const { atMs, clusterId, nodeId = null, severity = 'info' } = about
   return { atMs, clusterId, nodeId, kind, severity, sentence: { key, parameters } }
 }
+
+export const recordedEvent = (event: ClusterEvent): NewEvent => ({ ...event, nodeId: event.nodeId ?? null })
 
 export function faultEvent(fault: Fault, about: About): NewEvent {
   if (fault.kind === 'partition') {

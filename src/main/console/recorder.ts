@@ -9,16 +9,17 @@ import type { Settings } from '../../contract/system'
 import type { Result } from '../../core/base'
 import { shareOf, type HostFigures } from '../../core/host'
 import { isUnknown, type Measured } from '../../core/observation'
-import { hostIssuesOf, samplesOfLag, say, type ClusterEvent, type HostWord, type Sample } from '../../core/observe'
+import { hostIssuesOf, samplesOfLag, say, type HostWord, type Sample } from '../../core/observe'
 import type { Handlers } from '../../wire/handlers'
-import type { NewEvent } from './events'
+import { Backfill, type BackfillOptions } from './backfill'
+import { recordedEvent, type NewEvent } from './events'
 import { Health, type AlertPersistence, type AlertTransition } from './health'
 import { historyHandlers, openHistory, type History } from './history'
 import type { Settled } from './live'
 import type { ConsoleOptions } from './options'
 import type { Notices } from './system'
 
-export interface RecorderOptions {
+export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thresholds'> {
   readonly options: ConsoleOptions
   readonly directory: string
   readonly notices: Notices
@@ -41,11 +42,13 @@ export class Recorder {
   readonly health: Health
   private readonly given: RecorderOptions
   private readonly history: History | null
+  private readonly backfill: Backfill | null
   private noticeIds: readonly string[] = []
 
   constructor(given: RecorderOptions) {
     this.given = given
     this.history = this.open()
+    this.backfill = this.history && new Backfill({ history: this.history, members: given.members, thresholds: given.thresholds, nowMs: given.options.nowMs, log: given.options.log })
     this.health = new Health({
       alerts: this.history?.alerts ?? NOT_KEPT,
       rules: given.rules,
@@ -62,7 +65,10 @@ export class Recorder {
 
   settled({ moment, observations, events, derivation }: Settled): void {
     const { clusterId } = moment
-    for (const observation of observations) this.history?.record(observation)
+    for (const observation of observations) {
+      this.backfill?.heard(observation)
+      this.history?.record(observation)
+    }
     this.history?.recordExpected(clusterId, moment.atMs, moment.expected)
     if (observations.length > 0) this.history?.recordSamples(clusterId, samplesOfLag(derivation))
     // That members of a cluster go down while it is stopped on purpose is no news.
@@ -86,6 +92,7 @@ export class Recorder {
   /** Removes everything recorded of a cluster. */
   forget(clusterId: string): void {
     this.health.forget(clusterId)
+    this.backfill?.forget(clusterId)
     this.history?.forget(clusterId)
   }
 
@@ -99,6 +106,7 @@ export class Recorder {
   }
 
   close(): void {
+    this.backfill?.close()
     this.history?.close()
   }
 
@@ -130,10 +138,6 @@ export class Recorder {
     }
     this.noticeIds = sentences.map(({ key }) => key)
   }
-}
-
-function recordedEvent(event: ClusterEvent): NewEvent {
-  return { ...event, nodeId: event.nodeId ?? null }
 }
 
 /** An alert in the list of events says what the alert says; its kind tells what became of it. */

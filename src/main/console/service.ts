@@ -20,7 +20,7 @@ import { clusterHandlers } from './cluster-handlers'
 import { openCommandSocket, type CommandSocket } from './command-socket'
 import { openDataDirectory, openDocument, UnreadableFile, type DataDirectory, type DataDirectoryCode } from './data-directory'
 import { Engines } from './engines'
-import { consoleEvent, endedEvent, operationEvents } from './events'
+import { consoleEvent, endedEvent, GAP_TOLD_FROM_MS, operationEvents } from './events'
 import { hostHandlers } from './host-handlers'
 import { createLive, watchForSleep, type Live, type Settled, type SleepWatch } from './live'
 import type { Badge, ConsoleOptions } from './options'
@@ -42,8 +42,6 @@ export type { Badge, ConsoleOptions, Notification } from './options'
 
 const FIRST_CLUSTER = { name: 'Local cluster', nodes: 3 }
 const STOP_TIMEOUT_MS = 4_500
-/** A gap shorter than this is not worth a line in the list of events. */
-const GAP_TOLD_FROM_MS = 10_000
 
 /** Usable as soon as it is there: nodes start and endpoints are asked meanwhile. */
 export async function createConsole(options: ConsoleOptions): Promise<Result<ConsoleService, DataDirectoryCode>> {
@@ -112,7 +110,8 @@ export class ConsoleService {
     this.registry = createRegistry(list, () => this.lists.publish(this.registry.list()))
     this.takeUpOldRecords()
     this.recorder = new Recorder({
-      options, directory: directory.path, notices: this.notices, settings: () => this.settings.get(),
+      options, directory: directory.path, notices: this.notices, settings: () => this.settings.get(), thresholds: () => this.thresholds(),
+      members: (clusterId) => this.sandbox.cluster(clusterId)?.file.nodes.flatMap((node) => (node.host ? [{ ...node, host: this.hosts.remote(node.host) }] : [])) ?? [],
       rules: this.alertRules(), hosts: (clusterId) => this.usedHosts.wordsOn(clusterId), cluster: (clusterId) => this.registry.get(clusterId),
     })
     this.recorder.health.onChange(() => this.tellBadge())

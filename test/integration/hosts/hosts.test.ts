@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { utf8Decode, utf8Encode } from '../../../src/core/base'
 import { write } from '../../../src/runtime/client'
 import { built } from '../support/built'
-import { clientOf, clientOn, eventsOf, startConsole, stateOf, untilState, value } from '../support/console'
+import { clientOf, clientOn, eventsOf, leaderOf, startConsole, stateOf, untilState, value } from '../support/console'
 import { temporaryFolder } from '../support/folders'
 import { run } from '../support/quorate'
 import { startServe } from '../support/serve-process'
@@ -34,13 +34,20 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
     const session = value(await store.openSession(TIMEOUT_MS))
     const put = (text: string) => write(session, { kind: 'put', key: 'who', value: utf8Encode(text) }, performance.now() + TIMEOUT_MS)
     expect(await put('before')).toEqual({ kind: 'done' })
+    const leader = leaderOf(await untilState(client, clusterId, 'quorate'))
+    const { host = '', pid } = (await stateOf(client, clusterId)).nodes.find(({ nodeId }) => nodeId === leader) ?? {}
     serve.process.kill('SIGKILL')
     await serve.exit
+    const fromMs = Date.now()
+    // The next console lets the leader go on.
+    hosts.inside(host, `kill -STOP ${pid}`)
     expect(await put('while no console was there')).toEqual({ kind: 'done' })
 
     serve = await startServe(['--data', data])
     client = clientOf(serve.url)
     await untilState(client, clusterId, 'quorate')
+    const away = { clusterId, fromMs, toMs: value(await client.call('system.status', {})).startedAtMs }
+    await until('the election that no console saw', TIMEOUT_MS, async () => (await eventsOf(client, { ...away, kinds: ['leader-elected'] })).some(({ nodeId }) => nodeId !== leader))
     expect(agents()).toEqual(before)
     expect((await stateOf(client, clusterId)).nodes).toMatchObject(HOSTS.map((host) => ({ host, state: 'running' })))
     const held = value(await store.get('who', TIMEOUT_MS))

@@ -83,11 +83,11 @@ export class EventStore {
   /** Newest first, older than `beforeId` where that is given; one more than asked for tells that there are more. */
   list(filter: EventFilter, beforeId: number | null, limit: number): { events: RecordedEvent[]; more: boolean } {
     const clauses = clausesOf(filter)
-    if (beforeId !== null) clauses.push(['id < ?', beforeId])
+    if (beforeId !== null) clauses.push(['(at_ms, id) < (SELECT at_ms, id FROM event WHERE id = ?)', beforeId])
     const where = clauses.length === 0 ? '' : `WHERE ${clauses.map(([sql]) => sql).join(' AND ')}`
     const values = clauses.flatMap(([, ...each]) => each)
     const rows = this.db
-      .prepare<(string | number)[], EventRow>(`SELECT id, at_ms, cluster_id, node_id, kind, severity, sentence FROM event ${where} ORDER BY id DESC LIMIT ?`)
+      .prepare<(string | number)[], EventRow>(`SELECT id, at_ms, cluster_id, node_id, kind, severity, sentence FROM event ${where} ORDER BY at_ms DESC, id DESC LIMIT ?`)
       .all(...values, limit + 1)
     return { events: rows.slice(0, limit).flatMap(eventFrom), more: rows.length > limit }
   }

@@ -95,6 +95,18 @@ export class History {
     this.keeper.take(observation.clusterId, observation, samplesOf(observation))
   }
 
+  /** Ends the segments of a cluster here: `recordPast` may later fill the time between them and the next observation. */
+  breakOff(clusterId: string): void {
+    this.keeper.durably((stores) => stores.observations.breakOff(clusterId))
+    this.keeper.flush()
+  }
+
+  /** Takes observations, oldest first, of a time after `breakOff` in which nothing was recorded. */
+  recordPast(clusterId: string, observations: readonly NodeObservation[]): void {
+    this.keeper.durably((stores) => stores.observations.insert(clusterId, observations))
+    this.recordSamples(clusterId, observations.flatMap((each) => samplesOf(each)))
+  }
+
   /** Takes further samples: load, computed lag. */
   recordSamples(clusterId: string, samples: readonly Sample[]): void {
     this.keeper.take(clusterId, null, samples)

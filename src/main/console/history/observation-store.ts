@@ -23,6 +23,8 @@ export interface Stream {
   last: Body | null
   lastAtMs: number
   stored: boolean
+  /** The head becomes a segment at the next flush, however short it is. */
+  isBrokenOff: boolean
 }
 
 export interface SegmentRow {
@@ -34,6 +36,8 @@ export interface SegmentRow {
 
 /** A clock set back by less than this makes an observation late; by more, it is the clock that counts from now on. */
 const LATE_MS_MAX = 2_000
+
+const textOf = (patch: Patch | undefined): string => (patch === undefined ? '' : toJson(patch))
 
 export class ObservationStore {
   private readonly db: Sqlite
@@ -67,7 +71,22 @@ export class ObservationStore {
     const body = bodyOf(observation)
     const before = stream.head.length === 0 ? null : stream.last
     const patch: Patch | undefined = before === null ? [body] : diff(before, body)
-    this.extend(stream, atMs, patch ?? null, patch === undefined ? '' : toJson(patch))
+    this.extend(stream, atMs, patch ?? null, textOf(patch))
+  }
+
+  breakOff(clusterId: string): void {
+    for (const stream of this.streamsOf(clusterId)) stream.isBrokenOff = stream.head.length > 0
+  }
+
+  /** Writes one segment for each member. Readers expect that the segments of a member do not overlap. */
+  insert(clusterId: string, observations: readonly NodeObservation[]): void {
+    for (const nodeId of new Set(observations.map((each) => each.nodeId))) {
+      const stream = this.streamOf(clusterId, nodeId)
+      if (!stream.stored) this.insertStream(stream)
+      const own = observations.filter((each) => each.nodeId === nodeId)
+      const bodies = own.map(bodyOf)
+      this.insertSegment(stream, own.map(({ atMs }, i) => ({ atMs, patch: textOf(diff(bodies[i - 1], bodies[i])) })))
+    }
   }
 
   /** Call inside a transaction; call what it returns once that is committed. */
@@ -75,11 +94,11 @@ export class ObservationStore {
     const done: (() => void)[] = []
     for (const stream of [...this.streams.values()].flatMap((each) => [...each.values()])) {
       if (!stream.stored) {
-        this.db.prepare('INSERT OR REPLACE INTO stream (id, cluster_id, node_id) VALUES (?, ?, ?)').run(stream.id, stream.clusterId, stream.nodeId)
+        this.insertStream(stream)
         done.push(() => (stream.stored = true))
       }
       const old = nowMs - (stream.head[0]?.atMs ?? nowMs) >= HISTORY_LIMITS.segmentAgeMsMax
-      if (stream.head.length >= HISTORY_LIMITS.segmentRecords || old) {
+      if (stream.head.length >= HISTORY_LIMITS.segmentRecords || old || stream.isBrokenOff) {
         done.push(this.sealStream(stream))
         continue
       }
@@ -204,24 +223,33 @@ export class ObservationStore {
   }
 
   private addStream(id: number, clusterId: string, nodeId: string, stored: boolean): Stream {
-    const stream: Stream = { id, clusterId, nodeId, head: [], written: 0, last: null, lastAtMs: Number.NEGATIVE_INFINITY, stored }
+    const stream: Stream = { id, clusterId, nodeId, head: [], written: 0, last: null, lastAtMs: Number.NEGATIVE_INFINITY, stored, isBrokenOff: false }
     const cluster = this.streams.get(clusterId) ?? new Map<string, Stream>()
     cluster.set(nodeId, stream)
     this.streams.set(clusterId, cluster)
     return stream
   }
 
-  private sealStream(stream: Stream): () => void {
-    const taken = stream.head.length
-    const times = stream.head.map(({ atMs }) => atMs)
+  private insertStream(stream: Stream): void {
+    this.db.prepare('INSERT OR REPLACE INTO stream (id, cluster_id, node_id) VALUES (?, ?, ?)').run(stream.id, stream.clusterId, stream.nodeId)
+  }
+
+  private insertSegment(stream: Stream, records: readonly StoredRecord[]): void {
+    const times = records.map(({ atMs }) => atMs)
     // Not Math.min(...times): a head that waited for the disk can be long.
     const fromMs = times.reduce((least, time) => Math.min(least, time), times[0] ?? 0)
     const toMs = times.reduce((most, time) => Math.max(most, time), times[0] ?? 0)
-    this.db.prepare('INSERT INTO segment (stream_id, from_ms, to_ms, data) VALUES (?, ?, ?, ?)').run(stream.id, fromMs, toMs, encodeSegment(stream.head))
+    this.db.prepare('INSERT INTO segment (stream_id, from_ms, to_ms, data) VALUES (?, ?, ?, ?)').run(stream.id, fromMs, toMs, encodeSegment(records))
+  }
+
+  private sealStream(stream: Stream): () => void {
+    const taken = stream.head.length
+    this.insertSegment(stream, stream.head)
     this.db.prepare('DELETE FROM observation_head WHERE stream_id = ?').run(stream.id)
     return () => {
       stream.head = stream.head.slice(taken)
       stream.written = 0
+      stream.isBrokenOff = false
       stream.last = null
     }
   }

@@ -56,7 +56,10 @@ export class Hosts {
 
   /** Returns the host of a member. Without a place it runs here. */
   of(place: Place | undefined): Host {
-    if (place === undefined) return this.options.local
+    return place === undefined ? this.options.local : this.remote(place)
+  }
+
+  remote(place: Place): RemoteHost {
     const key = JSON.stringify([place.config, place.name, place.address, place.directory])
     const known = this.others.get(key)
     if (known !== undefined) return known

@@ -1,2 +1,2 @@
-export { createLive, type Live, type Settled } from './live'
+export { createLive, createReplay, type Live, type Settled } from './live'
 export { watchForSleep, type SleepWatch } from './sleep'

@@ -1,6 +1,6 @@
 import { AGENT_LIMITS } from '../../../contract/agent'
 import type { ClusterView, ViewChange } from '../../../contract/clusters'
-import { diff, type Patch } from '../../../core/base'
+import { diff } from '../../../core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
 import {
   applyChange, derive, eventsBetween, NOTHING_EARLIER, remember,
@@ -44,7 +44,7 @@ const unheard = (clusterId: string, atMs: number): Entry => ({
   moment: { clusterId, atMs, expected: [], observations: [] }, told: null, pending: [], changed: false, earlier: NOTHING_EARLIER, view: null, timer: null,
 })
 
-function viewOf(entry: Entry, { nowMs, delayMs, thresholds }: LiveOptions): ClusterView {
+function viewOf(entry: Entry, { nowMs, delayMs, thresholds }: Omit<LiveOptions, 'onSettled'>): ClusterView {
   const limits = thresholds()
   // As far as the members were heard: what they say now may still wait to be read.
   const moment = { ...entry.moment, atMs: nowMs() - delayMs() }
@@ -52,15 +52,29 @@ function viewOf(entry: Entry, { nowMs, delayMs, thresholds }: LiveOptions): Clus
 }
 
 /** Derives what follows from everything heard so far, and starts the next moment. */
-function settle(entry: Entry, options: LiveOptions): Settled & { readonly patch: Patch | undefined } {
+function settle(entry: Entry, options: Omit<LiveOptions, 'onSettled'>): Settled {
   if (entry.timer) clearTimeout(entry.timer)
   const { told, pending: observations, changed, earlier } = entry
   const view = viewOf(entry, options)
   const { moment, derivation, thresholds } = view
   const events = observations.length > 0 ? eventsBetween(told, moment, thresholds, earlier) : []
-  const patch = diff(entry.view, view)
   Object.assign(entry, { timer: null, pending: [], changed: false, earlier: remember(earlier, moment, thresholds), view, told: observations.length > 0 ? moment : told } satisfies Partial<Entry>)
-  return { moment, observations, events, changed, derivation, patch }
+  return { moment, observations, events, changed, derivation }
+}
+
+function hear(entry: Entry, observation: NodeObservation): void {
+  entry.moment = applyChange(entry.moment, observation)
+  entry.pending.push(observation)
+}
+
+/** Derives from observations of the past, given oldest first, what would have followed from them live. */
+export function createReplay(clusterId: string, expected: readonly ExpectedMember[], thresholds: Thresholds): (observation: NodeObservation) => Settled {
+  const entry = unheard(clusterId, 0)
+  entry.moment = { ...entry.moment, expected }
+  return (observation) => {
+    hear(entry, observation)
+    return settle(entry, { nowMs: () => observation.atMs, delayMs: () => 0, thresholds: () => thresholds })
+  }
 }
 
 export type Live = ReturnType<typeof createLive>
@@ -76,7 +90,9 @@ export function createLive(options: LiveOptions) {
     return entry
   }
   const tell = (entry: Entry): void => {
-    const { patch, ...settled } = settle(entry, options)
+    const before = entry.view
+    const settled = settle(entry, options)
+    const patch = diff(before, entry.view)
     if (patch !== undefined) for (const listener of [...listeners]) listener({ clusterId: settled.moment.clusterId, patch })
     options.onSettled(settled)
   }
@@ -90,8 +106,7 @@ export function createLive(options: LiveOptions) {
       // That a member was not heard in time says nothing where it is the console that did not listen.
       if (closed || (observation.reachability === 'timeout' && options.delayMs() >= AGENT_LIMITS.observeTimeoutMs)) return
       const entry = entryOf(observation.clusterId)
-      entry.moment = applyChange(entry.moment, observation)
-      entry.pending.push(observation)
+      hear(entry, observation)
       soon(entry)
     },
     expected: (clusterId: string, expected: readonly ExpectedMember[]): void => {

@@ -8,6 +8,7 @@ import type { EndedAgent, KeeperContract, KeeperNews, StartedAgent } from '../..
 import type { Handlers, StreamSink } from '../../../../wire/handlers'
 import type { Agent, Host, HostCode } from '../host'
 import { holdPort } from '../local/reach'
+import { Backlog } from './backlog'
 
 const LIMITS = {
   /** Agents that ended while nobody watched, the newest kept. */
@@ -40,6 +41,7 @@ export class Keeper {
   private readonly running = new Map<string, Running>()
   private readonly starting = new Map<string, Promise<Result<Running, HostCode>>>()
   private readonly ended = new Map<string, EndedAgent>()
+  private readonly backlogs = new Map<string, Backlog>()
   /** Which console changes a cluster. */
   private readonly claims = new Map<string, object>()
   private readonly watchers = new Set<StreamSink<KeeperNews>>()
@@ -56,6 +58,11 @@ export class Keeper {
     return this.running.size === 0 && this.starting.size === 0
   }
 
+  /** A member has failed lately, and what led to that would be lost with this process. */
+  get knowsOfFailure(): boolean {
+    return [...this.backlogs.values()].some(({ tellsOfFailure }) => tellsOfFailure)
+  }
+
   get isWatched(): boolean {
     return this.watchers.size > 0
   }
@@ -70,7 +77,10 @@ export class Keeper {
       'folder.write': ({ folder, file, text }) => host.folder(folder).write(file, text),
       'folder.makeKey': ({ folder, file, type }) => host.folder(folder).makeKey(file, type),
       'folder.protect': ({ folder, file }) => host.folder(folder).protect(file),
-      'folder.remove': ({ folder, kept }) => host.folder(folder).remove(kept),
+      'folder.remove': ({ folder, kept }) => {
+        this.dropBacklogs(folder)
+        return host.folder(folder).remove(kept)
+      },
       'folder.claim': ({ folder, isHeld }) => ok(this.claim(folder, isHeld, caller)),
       'port.free': ({ address, taken }) => freePort(address, new Set(taken)),
       'port.try': async ({ address, port }) => ok(await host.tryReach(address, port)),
@@ -78,6 +88,7 @@ export class Keeper {
       'port.owner': async ({ port }) => ok(await host.portOwner(port)),
       'agent.start': ({ name, program }) => this.start(name, program ?? this.options.program),
       'agent.tell': ({ name, pid, message }) => this.tell(name, pid, message),
+      'agent.backlog': ({ name, afterMs }) => ok({ nowMs: performance.now(), packed: this.backlogs.get(name)?.page(afterMs) ?? null }),
       'agent.signal': async ({ name, pid, signal }) => (await this.find(name, pid)?.agent.signal(signal)) ?? gone(),
       'keeper.leave': () => ok(this.isEmpty && this.options.leave()),
       'agents.watch': (_input, sink) => {
@@ -151,21 +162,35 @@ export class Keeper {
     if (running === undefined) return gone()
     const message = parseToAgent(told)
     if (typeof message === 'string') return fail('wrong-state', `The host does not understand this console: ${message}.`, 'Upgrade the cluster.')
-    if (message.kind === 'observe' || message.kind === 'control') return this.ask(running, message)
+    if (message.kind === 'observe' || message.kind === 'control') {
+      const reply = await this.ask(running.agent, message)
+      return reply === null ? gone() : ok({ ...reply, id: message.id })
+    }
+    if (message.kind === 'start-node' && running.startedWith === null) this.keepBacklog(name, running.agent)
     if (message.kind === 'start-node') running.startedWith = message
     running.isLoad ||= message.kind === 'start-load'
     running.agent.post(message)
     return ok(null)
   }
 
-  private async ask({ agent }: Running, question: Extract<ToAgent, { kind: 'observe' | 'control' }>): Promise<Result<unknown, 'wrong-state'>> {
+  private keepBacklog(name: string, agent: Agent): void {
+    const backlog = this.backlogs.get(name) ?? new Backlog()
+    this.backlogs.set(name, backlog)
+    backlog.follow(agent, () => this.ask(agent, { kind: 'observe', id: 0 }))
+  }
+
+  private dropBacklogs(folder: string): void {
+    for (const [name, backlog] of this.backlogs) if (`${name}/`.startsWith(`${folder}/`) && this.backlogs.delete(name)) backlog.close()
+  }
+
+  /** Resolves with null if the agent ends first. */
+  private ask(agent: Agent, question: Extract<ToAgent, { kind: 'observe' | 'control' }>): Promise<FromAgent | null> {
     if (this.questions.size >= LIMITS.questionsMax) this.answer(this.questions.keys().next().value ?? 0, null)
     const id = this.nextQuestion++
-    const reply = await new Promise<FromAgent | null>((give) => {
+    return new Promise((give) => {
       this.questions.set(id, { agent, give })
       agent.post({ ...question, id })
     })
-    return reply === null ? gone() : ok({ ...reply, id: question.id })
   }
 
   private answer(id: number, reply: FromAgent | null): void {

@@ -104,7 +104,7 @@ async function main(): Promise<void> {
   setInterval(() => {
     // If the folder was removed, or another keeper has the name, no console can find this one.
     const isFound = statSync(REMOTE_PLACES.socket, { throwIfNoEntry: false })?.ino === inode
-    if (!keeper.isEmpty || (isFound && keeper.isWatched)) idleSinceMs = performance.now()
+    if (!keeper.isEmpty || (isFound && (keeper.isWatched || keeper.knowsOfFailure))) idleSinceMs = performance.now()
     if (performance.now() - idleSinceMs < IDLE_MS) return
     if (isFound && leave()) return
     if (isFound) rmSync(REMOTE_PLACES.socket, { force: true })

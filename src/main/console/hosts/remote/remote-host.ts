@@ -7,6 +7,7 @@ import type { EndedAgent, KeeperContract, KeeperNews } from '../../../../contrac
 import type { Channel } from '../../../../wire/channel'
 import { createClient, type ClientOf } from '../../../../wire/client'
 import { isOutOfReach, type Agent, type AgentExit, type AgentSignal, type Folder, type Host, type HostCode, type OutOfReach, type Tried } from '../host'
+import { readBacklog } from './backlog'
 
 export interface RemoteHostOptions {
   readonly name: string
@@ -121,6 +122,14 @@ export class RemoteHost implements Host {
     this.agents.set(name, agent)
     this.gone.delete(name)
     return ok(agent)
+  }
+
+  /** What the member `name` said after `fromMs`, as the keeper has kept it. */
+  backlog(name: string, fromMs: number, nowMs: () => number): ReturnType<typeof readBacklog> {
+    return readBacklog(async (afterMs) => {
+      const page = await this.call('agent.backlog', { name, afterMs }, v.object({ nowMs: v.pipe(v.number(), v.finite()), packed: v.nullable(v.string()) }))
+      return page.ok ? page.value : null
+    }, fromMs, nowMs)
   }
 
   async leave(): Promise<void> {
