@@ -89,7 +89,10 @@ test('closed and opened again, the cluster runs on and its history is there', as
   await openCluster(page, 'Local cluster')
   await expect(sentence(page)).toHaveText(QUORATE)
   await goTo(page, 'Events')
+  // Only the rows in sight exist, and a busy machine adds many.
+  await page.getByPlaceholder('Filter by text').fill('elected')
   await expect(page.getByText(/was elected leader in term 1/).first()).toBeVisible()
+  await page.getByPlaceholder('Filter by text').fill('was started')
   await expect(page.getByText('Local cluster was started.')).toHaveCount(2)
 
   // The time bar goes back to before the restart: what was true then is shown, and said to be the past.

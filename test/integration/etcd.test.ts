@@ -70,7 +70,7 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
           const leader = leaderOf(observations)
           // A new leader may be asked before its own status names the new term, and the other before it has heard of it.
           const isNew = leader !== undefined && leader.nodeId !== before.nodeId && termOf(leader) > termOf(before)
-          return isNew && observations.every((each) => each.reachability !== 'ok' || group(each).leaderId === leader.nodeId) && observations
+          return isNew && observations.every((each) => each.reachability !== 'ok' || (group(each).leaderId === leader.nodeId && termOf(each) === termOf(leader))) && observations
         })
         expect(after).toHaveLength(3)
         const next = leaderOf(after)

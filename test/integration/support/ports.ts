@@ -1,16 +1,15 @@
-import net from 'node:net'
-import { present } from '../../../src/core/base'
+import { freePort, LOOPBACK } from '../../../src/main/console/hosts/local/ports'
 
-/** Ports of loopback on which nobody listens now. */
+const given = new Set<number>()
+
+/** Ports of loopback on which nobody listens now. No outgoing connection takes one while its member is down. */
 export async function freePorts(count: number): Promise<number[]> {
-  const servers = await Promise.all(Array.from({ length: count }, () => new Promise<net.Server>((resolve) => {
-    const server = net.createServer()
-    server.listen(0, '127.0.0.1', () => { resolve(server) })
-  })))
-  const ports = servers.map((server) => {
-    const address = server.address()
-    return typeof address === 'object' ? present(address, 'it listens').port : 0
-  })
-  await Promise.all(servers.map((server) => new Promise((resolve) => { server.close(resolve) })))
+  const ports: number[] = []
+  while (ports.length < count) {
+    const port = await freePort(LOOPBACK, given)
+    if (!port.ok) throw new Error(port.error.message)
+    given.add(port.value)
+    ports.push(port.value)
+  }
   return ports
 }

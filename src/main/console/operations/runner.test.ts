@@ -32,8 +32,8 @@ async function interrupted(meanwhile: (console: Runner) => Promise<unknown> = as
   const first = runner()
   await first.start(replacing([], () => false))
   await vi.waitFor(() => expect(JSON.parse(readFileSync(journal(), 'utf8'))).toMatchObject({ isBegun: true }))
-  await meanwhile(first)
-  await first.close()
+  // At once: else a slow disk gives it the time to finish.
+  await Promise.all([meanwhile(first), first.close()])
 }
 
 test('what was interrupted is not forgotten because something else is asked for before it goes on', async () => {
