@@ -15,7 +15,8 @@ export default defineConfig<Options>({
   timeout: 90_000,
   expect: { timeout: 15_000 },
   reporter: [['list'], ['json', { outputFile: path.join(output, 'report.json') }]],
-  use: { actionTimeout: 15_000, navigationTimeout: 30_000, trace: 'retain-on-failure', screenshot: 'only-on-failure' },
+  // A trace films every story, and costs as much as the story. Ask for one with `--trace on`.
+  use: { actionTimeout: 15_000, navigationTimeout: 30_000, screenshot: 'only-on-failure' },
   projects: [
     { name: 'desktop', testMatch: IN_WINDOW, workers: 1, use: { transport: 'desktop' } },
     { name: 'browser', testIgnore: IN_WINDOW, workers: 1, use: { transport: 'loopback' } },

@@ -1,13 +1,18 @@
+import { globSync, readFileSync } from 'node:fs'
 import vue from '@vitejs/plugin-vue'
 import { runnerImport, type Plugin } from 'vite'
 import { defineConfig } from 'vitest/config'
 
-/** They wait more than they work, and watch no member under load: two files at a time keep two cores busy. */
-const TOGETHER = ['check-command', 'cli', 'damage', 'data-cli', 'etcd-reach', 'hosts/*', 'maelstrom', 'node', 'recovery', 'sandbox-cli', 'wal', 'wal-release'].map((name) => `test/integration/${name}.test.ts`)
+const UNIT = ['src/{core,contract,wire,runtime,main,preload,sim}/**/*.test.ts', 'test/scenarios/**/*.test.ts']
+/** Unit tests share a process, so that each module is loaded once. A file that replaces a module needs a process of its own. */
+const MOCKING = globSync(UNIT, { cwd: import.meta.dirname }).filter((file) => readFileSync(`${import.meta.dirname}/${file}`, 'utf8').includes('vi.mock('))
+/** They measure time, or need a leader to stay in office under load. All other stories wait more than they work, and run side by side. */
+const ALONE = ['adversity', 'crash', 'etcd', 'large-answers', 'late-console', 'members', 'options', 'pbft', 'serve-recording', 'strangers/*'].map((name) => `test/integration/${name}.test.ts`)
 /** Real processes on a slow machine. */
 const PATIENT = { environment: 'node', testTimeout: 120_000, hookTimeout: 120_000, globalSetup: './test/integration/support/bundle.ts' } as const
 
 const { module: { plantedBugs } } = await runnerImport<{ plantedBugs: () => Plugin }>('./test/simulation/planted/plugin.ts')
+const { module: { bundledTests } } = await runnerImport<{ bundledTests: () => Plugin }>('./test/simulation/bundled.ts')
 
 export default defineConfig({
   // Tests may plant bugs; production builds have none.
@@ -19,13 +24,14 @@ export default defineConfig({
     // The default leaves one core to the user, which is half of a small machine.
     maxWorkers: '100%',
     projects: [
-      { extends: true, test: { name: 'unit', environment: 'node', include: ['src/{core,contract,wire,runtime,main,preload,sim}/**/*.test.ts', 'test/scenarios/**/*.test.ts'] } },
+      { extends: true, test: { name: 'unit', environment: 'node', include: UNIT, exclude: MOCKING, isolate: false, unstubEnvs: true } },
+      { extends: true, test: { name: 'mocking', environment: 'node', include: MOCKING } },
       { extends: true, plugins: [vue()], test: { name: 'renderer', environment: 'happy-dom', include: ['src/renderer/**/*.test.ts'] } },
-      { extends: true, test: { name: 'simulation', environment: 'node', include: ['test/simulation/**/*.test.ts'] } },
+      { extends: true, plugins: [bundledTests()], test: { name: 'simulation', environment: 'node', include: ['test/simulation/**/*.test.ts'], testTimeout: 600_000 } },
       { extends: true, test: { name: 'architecture', environment: 'node', include: ['test/architecture/**/*.test.ts'] } },
-      { extends: true, test: { name: 'together', ...PATIENT, include: TOGETHER, maxWorkers: 2, sequence: { groupOrder: 1 } } },
+      { extends: true, test: { name: 'together', ...PATIENT, include: ['test/integration/**/*.test.ts'], exclude: ALONE, maxWorkers: 3, sequence: { groupOrder: 1 } } },
       // Real clusters share two cores with what they are asked.
-      { extends: true, test: { name: 'integration', ...PATIENT, include: ['test/integration/**/*.test.ts'], exclude: TOGETHER, maxWorkers: 1, sequence: { groupOrder: 2 } } },
+      { extends: true, test: { name: 'integration', ...PATIENT, include: ALONE, maxWorkers: 1, sequence: { groupOrder: 2 } } },
     ],
   },
 })

@@ -43,7 +43,7 @@ async function vitest(name, projects, isPolite = false) {
 
 /** The simulator over many seeds: one result for each protocol, none of whose seeds may break an invariant. */
 const campaign = ([protocol, seeds]) =>
-  check(`campaign of ${protocol}, ${seeds} seeds`, process.execPath, [inRoot('scripts', 'sim.mjs'), '--protocol', protocol, '--seed', String(CAMPAIGN.firstSeed), '--seeds', String(seeds)])
+  check(`campaign of ${protocol}, ${seeds} seeds`, process.execPath, [inRoot('scripts', 'sim.mjs'), '--protocol', protocol, '--seed', String(CAMPAIGN.firstSeed), '--seeds', String(seeds), '--jobs', '1'])
 
 async function runAll() {
   const { prepareBuild, prepareDesktop, prepareTests } = await import('./setup/steps.mjs')
@@ -63,20 +63,17 @@ async function runAll() {
   }
   if (missing.includes('etcd')) say.note('etcd is missing: integration tests that need it will be skipped.')
   /** What only computes gets the time that is left while real clusters are waited for. */
-  const computing = async () => {
-    await part('Unit, renderer and architecture tests', () => vitest('unit', ['unit', 'renderer', 'architecture'], true))
+  const checking = async () => {
     await part('Lint and types', async () => Promise.all(['house', 'types', 'lint'].map((name) => check(name, 'npm', ['run', '--silent', name]))))
-    await part('Simulator', async () => {
-      const all = [await vitest('simulation', ['simulation'], true)]
-      for (const each of Object.entries(CAMPAIGN.seeds)) all.push(await campaign(each))
-      return all
-    })
+    await part('Campaigns of the simulator', () => Promise.all(Object.entries(CAMPAIGN.seeds).map(campaign)))
   }
+  const simulating = () => part('Simulator', () => vitest('simulation', ['simulation'], true))
   const waiting = async () => {
+    await part('Unit, renderer and architecture tests', () => vitest('unit', ['unit', 'mocking', 'renderer', 'architecture']))
     await part('Integration tests', () => vitest('integration', ['integration', 'together']))
     await part('End-to-end tests', () => runEndToEnd({ electron, missing, extra: ['--grep-invert=@pictures'] }))
   }
-  await Promise.all([computing(), waiting()])
+  await Promise.all([checking(), simulating(), waiting()])
   return parts
 }
 

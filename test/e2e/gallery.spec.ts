@@ -1,13 +1,13 @@
 /** The app's own gallery: every component with its states, in each theme and language, photographed. Development builds only. */
 import path from 'node:path'
 import AxeBuilder from '@axe-core/playwright'
-import { test as base, chromium, expect } from '@playwright/test'
+import { test as base, expect } from '@playwright/test'
 import { build, preview, type UserConfig } from 'vite'
 import config from '../../electron.vite.config'
 import { screenshotPath, temporaryFolder } from './support'
+import { sharedBrowser } from './support/fixtures'
 import { chooseLanguage, chooseTheme, type Language } from './support/story'
 
-const CHROMIUM = process.env['QUORATE_CHROMIUM'] ?? '/usr/bin/chromium'
 const LOOKS = [['en', 'dark'], ['zh-CN', 'light']] as const satisfies readonly (readonly [Language, string])[]
 
 base('every component is shown with its states', async () => {
@@ -21,9 +21,8 @@ base('every component is shown with its states', async () => {
   if (environment === undefined) delete process.env['NODE_ENV']
   else process.env['NODE_ENV'] = environment
   const server = await preview({ ...page, preview: { host: '127.0.0.1', port: 0 } })
-  const browser = await chromium.launch({ executablePath: CHROMIUM, chromiumSandbox: process.getuid?.() !== 0 })
+  const context = await (await sharedBrowser()).newContext({ viewport: { width: 1360, height: 860 } })
   try {
-    const context = await browser.newContext({ viewport: { width: 1360, height: 860 } })
     const shown = await context.newPage()
     const errors: string[] = []
     shown.on('pageerror', (error) => errors.push(error.message))
@@ -41,7 +40,7 @@ base('every component is shown with its states', async () => {
     }
     expect(errors).toEqual([])
   } finally {
-    await browser.close()
+    await context.close()
     await server.close()
   }
 })

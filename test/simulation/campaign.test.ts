@@ -8,7 +8,6 @@ import { plant } from './planted/switch'
 
 /** Seeds that the handful of planted bugs below may take. */
 const PLANTED_SEEDS_MAX = 100
-const TIMEOUT_MS = 600_000
 
 afterEach(() => { plant(null) })
 
@@ -25,7 +24,7 @@ describe('a simulation', () => {
       expect(other.replayHash).toBe(one.replayHash)
     }
     expect(new Simulation(drawPlan(protocol, 1)).run().replayHash).not.toBe(new Simulation(drawPlan(protocol, 2)).run().replayHash)
-  }, TIMEOUT_MS)
+  })
 
   it('survives a round through JSON, and being watched, without a difference', () => {
     const plan = drawPlan('raft', 5)
@@ -57,11 +56,11 @@ describe('our own code', () => {
   ])('%s violates nothing with %s', (protocol, profile, seeds) => {
     const outcomes = Array.from({ length: seeds }, (_, i) => runSeed(protocol, i + 1, { profile }, false))
     expect(outcomes.flatMap(({ seed, violation }) => (violation === null ? [] : [`${seed}: ${violation.invariant}: ${violation.message}`]))).toEqual([])
-  }, TIMEOUT_MS)
+  })
 
   it.each(REGRESSIONS)('$protocol seed $seed: $story', ({ protocol, seed, profile }) => {
     expect(runSeed(protocol, seed, profile === undefined ? {} : { profile }, false).violation).toBeNull()
-  }, TIMEOUT_MS)
+  })
 })
 
 const HANDFUL = [
@@ -83,7 +82,7 @@ describe('planted bugs', () => {
     const overrides = bug.profile === undefined ? {} : { profile: bug.profile }
     const isCaught = Array.from({ length: PLANTED_SEEDS_MAX }, (_, i) => i + 1).some((seed) => runSeed(bug.protocol, seed, overrides, false).violation !== null)
     expect(isCaught).toBe(true)
-  }, TIMEOUT_MS)
+  })
 
   it('a failing plan is made short, still fails, and is told in words', () => {
     plant('raft/votes-twice')
@@ -98,5 +97,5 @@ describe('planted bugs', () => {
     const { events } = explain(shrunk.plan)
     expect(events.at(-1)?.text).toContain(violation.invariant)
     expect(shrink(plan, violation, { runsMax: 150 }).plan).toEqual(shrunk.plan)
-  }, TIMEOUT_MS)
+  })
 })

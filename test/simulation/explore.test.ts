@@ -5,10 +5,9 @@ import {
 } from '../../src/sim/explore'
 import { plant } from './planted/switch'
 
-const TEST_MS = 120_000
 /** `npm run nightly -- explore` asks for it: far more than a million states of Raft. */
 const IS_NIGHT = process.env['EXPLORE'] === 'whole'
-const WHOLE_MS = IS_NIGHT ? 3_600_000 : 400_000
+const WHOLE_MS = IS_NIGHT ? 3_600_000 : undefined
 
 /** One term, one proposal. */
 const TINY: ExploreScope = { nodes: 3, termsMax: 1, proposalsMax: 1, crashesMax: 0, beatsMax: 0, statesMax: 400_000 }
@@ -39,27 +38,27 @@ describe('every state of a small cluster', () => {
     isSound(explored)
     expect(explored.states).toBeGreaterThan(50_000)
     expect(explored.met.secondTerm).toBeGreaterThan(0)
-  }, TEST_MS)
+  })
   it('of Raft: two terms, proposals and a crash', () => isWhole(raftSubject(), { ...TWO_TERMS, proposalsMax: IS_NIGHT ? 2 : 1 }), WHOLE_MS)
   it('of Raft: a crash in the middle of anything', () => {
     const explored = explore({ subject: raftSubject(), scope: { ...TINY, crashesMax: 1 } })
     isSound(explored)
     expect(explored.met.crashed).toBeGreaterThan(0)
-  }, TEST_MS)
+  })
   it('of Paxos: a ballot of everyone and a proposal', () => {
     const explored = explore({ subject: paxosSubject(), scope: TINY })
     isSound(explored)
     expect(explored.met.secondTerm).toBeGreaterThan(0)
-  }, TEST_MS)
+  })
   it('of Paxos: a ballot of everyone, two proposals and a crash', () => isWhole(paxosSubject(), { ...TINY, proposalsMax: 2 }), WHOLE_MS)
-  it('of PBFT: a batch from pre-prepare to execution', () => isSound(explore({ subject: pbftSubject(), scope: { ...TINY, nodes: 4 } })), TEST_MS)
+  it('of PBFT: a batch from pre-prepare to execution', () => isSound(explore({ subject: pbftSubject(), scope: { ...TINY, nodes: 4 } })))
 })
 
 describe('fingerprints hold all that decides', () => {
   const BOUND = { ...TINY, crashesMax: 1, statesMax: 15_000 }
-  it('in Raft', () => isAudited(raftSubject(), { ...BOUND, termsMax: 2, beatsMax: 1 }, 11), TEST_MS)
-  it('in Paxos', () => isAudited(paxosSubject(), { ...BOUND, termsMax: 2 }, 2), TEST_MS)
-  it('in PBFT', () => isAudited(pbftSubject(), { ...BOUND, nodes: 4, termsMax: 2 }, 14), TEST_MS)
+  it('in Raft', () => isAudited(raftSubject(), { ...BOUND, termsMax: 2, beatsMax: 1 }, 11))
+  it('in Paxos', () => isAudited(paxosSubject(), { ...BOUND, termsMax: 2 }, 2))
+  it('in PBFT', () => isAudited(pbftSubject(), { ...BOUND, nodes: 4, termsMax: 2 }, 14))
 })
 
 describe('nothing is lost by what makes a search small', () => {
@@ -67,12 +66,12 @@ describe('nothing is lost by what makes a search small', () => {
   const BALLOT: ExploreScope = { ...TINY, proposalsMax: 0 }
 
   it('in Raft: a term', () => meetsTheSame(raftSubject(), TINY, ALL))
-  it('in Raft: a crash', () => meetsTheSame(raftSubject(), { ...TINY, crashesMax: 1 }, ALL), TEST_MS)
-  it('in Raft: a heartbeat', () => meetsTheSame(raftSubject(), { ...BALLOT, beatsMax: 1 }, ALL), TEST_MS)
-  it('in Raft: two terms, two may stand', () => meetsTheSame(raftSubject(), { ...BALLOT, termsMax: 2, candidates: ['n1', 'n2'], statesMax: 1_000_000 }, ALL), TEST_MS)
-  it('in Raft: two terms and a proposal', () => meetsTheSame(raftSubject(), TWO_TERMS, ['covering']), TEST_MS)
-  it('in Paxos: a ballot of everyone', () => meetsTheSame(paxosSubject(), TINY, ALL), TEST_MS)
-  it('in PBFT: a primary with two faces', () => meetsTheSame(pbftSubject(), { ...TWO_FACES, proposalsMax: 1 }, ALL), TEST_MS)
+  it('in Raft: a crash', () => meetsTheSame(raftSubject(), { ...TINY, crashesMax: 1 }, ALL))
+  it('in Raft: a heartbeat', () => meetsTheSame(raftSubject(), { ...BALLOT, beatsMax: 1 }, ALL))
+  it('in Raft: two terms, two may stand', () => meetsTheSame(raftSubject(), { ...BALLOT, termsMax: 2, candidates: ['n1', 'n2'], statesMax: 1_000_000 }, ALL))
+  it('in Raft: two terms and a proposal', () => meetsTheSame(raftSubject(), TWO_TERMS, ['covering']))
+  it('in Paxos: a ballot of everyone', () => meetsTheSame(paxosSubject(), TINY, ALL))
+  it('in PBFT: a primary with two faces', () => meetsTheSame(pbftSubject(), { ...TWO_FACES, proposalsMax: 1 }, ALL))
 })
 
 /** Every state of all nodes that is met without the reductions is met with them, in either order, and no other. */
@@ -133,18 +132,18 @@ describe('planted bugs are found, by the shortest way', () => {
     { id: 'raft/vote-not-persisted', scope: CRASH, invariant: 'No Contradiction', steps: 5 },
     { id: 'raft/append-acknowledged-before-durable', scope: CRASH, invariant: 'Leader Completeness', steps: 11 },
     { id: 'raft/new-leader-drops-tail', scope: TWO_TERMS, invariant: 'Leader Completeness', steps: 11 },
-  ])('$id', (planted) => finds(raftSubject(), planted), TEST_MS)
+  ])('$id', (planted) => finds(raftSubject(), planted))
   it.each<Planted>([
     { id: 'paxos/ballots-not-unique', scope: TINY, invariant: 'Election Safety', steps: 6 },
     { id: 'paxos/accepts-below-promise', scope: TINY, invariant: 'Leader Completeness', steps: 9 },
     { id: 'paxos/gaps-filled-with-own-values', scope: TINY, invariant: 'Leader Completeness', steps: 9 },
     { id: 'paxos/accept-answered-before-durable', scope: { ...TINY, crashesMax: 1 }, invariant: 'Leader Completeness', steps: 9 },
-  ])('$id', (planted) => finds(paxosSubject(), planted), TEST_MS)
+  ])('$id', (planted) => finds(paxosSubject(), planted))
   it.each<Planted>([
     { id: 'pbft/second-pre-prepare-accepted', scope: TWO_FACES, invariant: 'No Contradiction', steps: 4 },
     { id: 'pbft/prepare-before-durable', scope: { ...TWO_FACES, crashesMax: 1 }, invariant: 'No Contradiction', steps: 4 },
     { id: 'pbft/votes-by-message', scope: { ...TWO_FACES, links: [['n1', 'n2'], ["n1'", 'n4']] }, invariant: 'State Machine Safety', steps: 14 },
-  ])('$id', (planted) => finds(pbftSubject(), planted), TEST_MS)
+  ])('$id', (planted) => finds(pbftSubject(), planted))
   it('in words', () => {
     plant('raft/vote-not-persisted')
     const { violation } = explore({ subject: raftSubject(), scope: CRASH })

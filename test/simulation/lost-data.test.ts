@@ -33,4 +33,4 @@ it.each(['raft', 'paxos'] as const)('of %s', (protocol) => {
       expect([...known.lost.values()], `${protocol}, seed ${seed}, ${atMs} ms`).toEqual([])
     }
   }
-}, 600_000)
+})

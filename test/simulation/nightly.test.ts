@@ -5,7 +5,6 @@ import { nightlyInWords } from '../../src/main/cli/sim/words'
 import { isClean, type NightlyReport } from '../../src/main/cli/sim/nightly'
 import { CampaignSummary, DEEDS, drawPlan, isAimed, NIGHTLY, possibleCells, possibleDeeds, PROTOCOLS, runSeed, Simulation, type Phase, type Profile } from '../../src/sim'
 
-const TIMEOUT_MS = 120_000
 /** Plans are drawn, not run. */
 const PLANS = 600
 
@@ -70,7 +69,7 @@ describe('what is aimed at is hit', () => {
     const { share, kinds } = struckIn(protocol, profile, phase, seeds)
     expect(share).toBeGreaterThan(shareMin)
     expect(kinds.size).toBeGreaterThanOrEqual(kindsMin)
-  }, TIMEOUT_MS)
+  })
 
   it('raft, moments: nearly the whole ledger within few seeds', () => {
     const summary = new CampaignSummary('raft')
@@ -78,7 +77,7 @@ describe('what is aimed at is hit', () => {
     expect(summary.violations).toEqual([])
     // As many seeds of the swarm leave some thirty empty.
     expect(summary.missing().length).toBeLessThanOrEqual(16)
-  }, TIMEOUT_MS)
+  })
 })
 
 describe('the report of a night', () => {

@@ -49,4 +49,4 @@ function harmDone(protocol: ProtocolName, seed: number): string[] {
 
 it.each(PROTOCOLS)('a member of %s that says nonsense ends and poisons no other', (protocol) => {
   for (let seed = 1; seed <= SEEDS[protocol]; seed++) expect({ seed, harm: harmDone(protocol, seed) }).toEqual({ seed, harm: [] })
-}, 600_000)
+})

@@ -1,5 +1,5 @@
 import { test as base, chromium } from '@playwright/test'
-import type { ElectronApplication, Page } from '@playwright/test'
+import type { Browser, ElectronApplication, Page } from '@playwright/test'
 import { launchDesktop } from './desktop'
 import { launchServe } from './serve'
 import { temporaryFolder } from './places'
@@ -36,21 +36,25 @@ interface Opened {
 const CHROMIUM = process.env['QUORATE_CHROMIUM'] ?? '/usr/bin/chromium'
 const WINDOW = { width: 1360, height: 860 }
 
+let browser: Promise<Browser> | null = null
+
+/** Each story has a context of its own in it; it ends with the worker. Without a graphics card, painting directly is cheaper than imitating one. */
+export const sharedBrowser = (): Promise<Browser> =>
+  (browser ??= chromium.launch({ executablePath: CHROMIUM, chromiumSandbox: process.getuid?.() !== 0, args: ['--disable-gpu', '--disable-software-rasterizer'] }))
+
 async function openInWindow(dataDirectory: string, firstCluster: boolean): Promise<Opened> {
   return launchDesktop({ dataDirectory, firstCluster })
 }
 
 async function openInBrowser(dataDirectory: string, firstCluster: boolean): Promise<Opened> {
   const server = await launchServe({ dataDirectory, firstCluster })
-  const isRoot = process.getuid?.() === 0
-  const browser = await chromium.launch({ executablePath: CHROMIUM, chromiumSandbox: !isRoot })
-  const context = await browser.newContext({ viewport: WINDOW })
+  const context = await (await sharedBrowser()).newContext({ viewport: WINDOW })
   const page = await context.newPage()
   await page.goto(server.url)
   return {
     page, app: null, pid: server.pid,
     close: async () => {
-      await browser.close()
+      await context.close()
       await server.close()
     },
   }

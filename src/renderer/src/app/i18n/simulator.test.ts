@@ -12,25 +12,28 @@ const lookUp = (catalogue: object, key: string): unknown => key.split('.').reduc
 
 const LOOKED_MS = 12_000
 
-describe.each([['en', english], ['zh-CN', chinese]] as const)('the simulator in %s', (_language, catalogue) => {
-  const say = (phrase: Phrase): string => inWords(phrase, (key, parameters) => {
-    const text = lookUp(catalogue, key)
-    expect(text, key).toBeTypeOf('string')
-    return String(text).replace(/\{(\w+)\}/g, (_whole, name: string) => String(parameters[name] ?? `{${name}}`))
-  })
+const CATALOGUES = [english, chinese]
 
+/** In both languages, one after the other: a run is simulated once. */
+const say = (phrase: Phrase): string => CATALOGUES.map((catalogue) => inWords(phrase, (key, parameters) => {
+  const text = lookUp(catalogue, key)
+  if (typeof text !== 'string') throw new Error(`A catalogue has no text for ${key}.`)
+  return text.replace(/\{(\w+)\}/g, (_whole, name: string) => String(parameters[name] ?? `{${name}}`))
+})).join('\n')
+
+describe('the simulator in both languages', () => {
   it('has words for every tool and for the fault that it makes', () => {
     for (const tool of TOOLS) {
       expect(say(faultPhrase(faultOf(tool, 'n1', ['n2', 'n3'], 1, 1_000)))).not.toMatch(/[{}]/)
-      expect(lookUp(catalogue, `simulator.tools.${tool}`), tool).toBeTypeOf('string')
+      for (const catalogue of CATALOGUES) expect(lookUp(catalogue, `simulator.tools.${tool}`), tool).toBeTypeOf('string')
     }
   })
 
   it.each(PROTOCOL_NAMES)('has words for every fault that waits in a plan of %s, and for what the plan is made of', (protocol) => {
-    for (const profile of Object.keys(catalogue.simulator.profiles) as Choices['profile'][]) {
+    for (const profile of Object.keys(english.simulator.profiles) as Choices['profile'][]) {
       for (let seed = 1; seed <= 10; seed++) {
         const plan = planOf({ ...FIRST_CHOICES, protocol, nodes: nodeCounts(protocol).at(-2) ?? 4, groups: FAULT_GROUPS, seed, profile })
-        for (const fault of plan.faults) expect(say(plannedPhrase(fault))).not.toMatch(/[{}]|^leader /)
+        for (const fault of plan.faults) expect(say(plannedPhrase(fault))).not.toMatch(/[{}]|^leader /m)
         for (const fact of factsOf(plan)) expect(say(fact)).not.toMatch(/[{}]/)
       }
     }
@@ -55,7 +58,9 @@ describe.each([['en', english], ['zh-CN', chinese]] as const)('the simulator in 
       for (const { rows } of logs) for (const { command, kind } of rows) if (command === null) entries.add(kind.replace(' ', '-'))
     }
     expect(kinds.size).toBeGreaterThan(5)
-    for (const kind of kinds) expect(lookUp(catalogue, `drawing.kinds.${kind}`), kind).toBe(kindText(kind, (key) => String(lookUp(catalogue, key))))
-    for (const kind of entries) expect(lookUp(catalogue, `simulator.logs.kinds.${kind}`), kind).toBeTypeOf('string')
+    for (const catalogue of CATALOGUES) {
+      for (const kind of kinds) expect(lookUp(catalogue, `drawing.kinds.${kind}`), kind).toBe(kindText(kind, (key) => String(lookUp(catalogue, key))))
+      for (const kind of entries) expect(lookUp(catalogue, `simulator.logs.kinds.${kind}`), kind).toBeTypeOf('string')
+    }
   })
 })

@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { AssertionError, toHex, seededRandom, type Random } from '../../core/base'
-import type { ProtocolMachine } from '../../core/machine'
-import { NodeRun, paxosSubject, pbftSubject, raftSubject, type NodeInput, type NodeStep, type Subject } from '.'
+import { AssertionError, toHex, seededRandom, type Random } from '../../src/core/base'
+import type { ProtocolMachine } from '../../src/core/machine'
+import { NodeRun, paxosSubject, pbftSubject, raftSubject, type NodeInput, type NodeStep, type Subject } from '../../src/sim/explore'
 
-const TEST_MS = 60_000
 const STEPS = 30
 const SAME_MAX = 4
 const INPUTS_MAX = 12
@@ -118,11 +117,11 @@ describe('two nodes with equal fingerprints', () => {
   it.each([1, 2])('do the same on every next input in Raft (seed %i)', (seed) => {
     expect(compare(raftSubject(), three, seed)).toBeGreaterThan(100)
     expect(compare(raftSubject({ asksFirst: true }), three, seed)).toBeGreaterThan(100)
-  }, TEST_MS)
+  })
   it.each([1, 2])('do the same on every next input in Paxos (seed %i)', (seed) => {
     expect(compare(paxosSubject(), three, seed)).toBeGreaterThan(100)
-  }, TEST_MS)
+  })
   it.each([1, 2])('do the same on every next input in PBFT (seed %i)', (seed) => {
     expect(compare(pbftSubject(), ['n1', 'n2', 'n3', 'n4'], seed, 4)).toBeGreaterThan(100)
-  }, TEST_MS)
+  })
 })
