@@ -15,6 +15,10 @@ export const SSH_LIMITS = {
   channelTimeoutMs: 15_000,
   /** What a server may send before its key is known to be right. OpenSSH's own greeting and key exchange take 2 KB. */
   handshakeBytesMax: 256 * 1024,
+  /** What a server may send on a channel that nobody reads. One that keeps to its window sends at most half of it. */
+  unreadBytesMax: 8 * 1024 * 1024,
+  /** Requests of a server within `rekeyLookEveryMs`, or while it reads no answers. OpenSSH sends a few a minute. */
+  requestsMax: 1_000,
   /** For a sign of life after sleep or a change of network. */
   checkTimeoutMs: 3_000,
   keepaliveEveryMs: 15_000,

@@ -31,7 +31,7 @@ export function loginRejected({ name, user }: Host, { accepted, rejected }: Atte
   }
 }
 
-export const noCommonAlgorithm = ({ name }: Host, why: string): Why => ({ code: 'no-common-algorithm', message: `${name} offers no algorithm that is safe to use: ${why}.`, hint: 'Update the SSH server on that host.' })
+export const noCommonAlgorithm = ({ name }: Host, why: string): Why => ({ code: 'no-common-algorithm', message: `${name} offers no algorithm that is safe to use: ${why}.`, hint: 'Update its SSH server, or name the algorithm in your SSH configuration.' })
 
 export const noSsh = ({ name }: Host, why: string): Why => ({
   code: 'no-ssh', message: `${name} did not answer as an SSH server does (${why}).`, hint: 'Check the port. A server that has too many connections closes new ones at once: try again in a moment.',
@@ -42,6 +42,8 @@ export const broken = ({ name }: Host, why: string): Why => ({ code: 'connection
 export const ended = ({ name }: Host): Why => ({ code: 'connection-lost', message: `The connection to ${name} has ended.`, hint: 'It is made again by itself.' })
 
 export const silent = ({ name }: Host): Why => ({ code: 'connection-lost', message: `${name} no longer answers on this connection.`, hint: 'It is made again by itself.' })
+
+export const flooded = ({ name }: Host): Why => ({ code: 'connection-lost', message: `${name} sent far more than it was asked for.`, hint: 'Check the SSH server on that host.' })
 
 export const noChannel = ({ name }: Host, why: string): Why => ({
   code: 'refused', message: `${name} did not open a channel: ${why}.`, hint: 'The server may forbid it: look at AllowTcpForwarding, PermitOpen and MaxSessions in its sshd_config.',

@@ -6,8 +6,11 @@ import type { Client } from 'ssh2'
 
 type LoginAnswer = (protocol: unknown, methodsLeft: readonly string[], isPartial: boolean) => void
 
+const REQUESTS = ['CHANNEL_OPEN', 'CHANNEL_REQUEST', 'GLOBAL_REQUEST'] as const
+type Handlers = { USERAUTH_FAILURE: LoginAnswer } & Record<(typeof REQUESTS)[number], (...given: unknown[]) => void>
+
 interface Inside {
-  readonly _protocol?: { readonly _handlers: { USERAUTH_FAILURE: LoginAnswer }; _onWrite: (data: Buffer) => void; rekey(): void }
+  readonly _protocol?: { readonly _handlers: Handlers; _onWrite: (data: Buffer) => void; rekey(): void }
 }
 
 const inside = (client: Client): Inside['_protocol'] => (client as unknown as Inside)._protocol
@@ -20,6 +23,19 @@ export function onLoginAnswer(client: Client, listener: (methodsLeft: readonly s
   handlers.USERAUTH_FAILURE = (protocol, methodsLeft, isPartial) => {
     listener(methodsLeft, isPartial)
     goOn(protocol, methodsLeft, isPartial)
+  }
+}
+
+/** Calls the listener after each request of the server. ssh2 answers them all, and keeps the answers for as long as the server does not read. */
+export function onRequest(client: Client, listener: () => void): void {
+  const handlers = inside(client)?._handlers
+  if (handlers === undefined) return
+  for (const name of REQUESTS) {
+    const answer = handlers[name]
+    handlers[name] = (...given) => {
+      answer(...given)
+      listener()
+    }
   }
 }
 

@@ -9,11 +9,12 @@ import type { HostSettings } from '../settings'
 import { SHELL_COMMAND, scriptLine } from '../shell'
 import type { HostTrust } from '../trust'
 import { agreedOn, OFFERED } from './algorithms'
+import { ChannelStream } from './channel-stream'
 import { Ending } from './ending'
-import { broken, ended, loginRejected, noChannel, noCommonAlgorithm, noSsh, nothingThere, partlyIn, silent, unanswered } from './failures'
+import { broken, ended, flooded, loginRejected, noChannel, noCommonAlgorithm, noSsh, nothingThere, partlyIn, silent, unanswered } from './failures'
 import { loginHandler } from './login'
 import { isSilent } from './silence'
-import { onLoginAnswer, onSent, renewKeys } from './ssh2-inside'
+import { onLoginAnswer, onRequest, onSent, renewKeys } from './ssh2-inside'
 
 export interface HopOptions {
   readonly settings: HostSettings
@@ -58,6 +59,7 @@ class Hop {
   private handshakeBytes = 0
   /** Sent and received with the same session keys. */
   private bytes = 0
+  private requests = 0
   private readonly ending = new Ending()
 
   constructor(options: HopOptions, settle: (reached: Reached) => void) {
@@ -91,8 +93,11 @@ class Hop {
         }),
       })
     onSent(this.client, (length) => void (this.bytes += length))
+    onRequest(this.client, () => void (++this.requests > SSH_LIMITS.requestsMax && this.flooded()))
     onLoginAnswer(this.client, (methodsLeft, isPartial) => Object.assign(this, { methodsLeft, isPartial }))
   }
+
+  private readonly flooded = (): void => this.give(flooded(this.options.settings))
 
   private readonly countHandshake = (data: Buffer): void => {
     this.handshakeBytes += data.length
@@ -167,6 +172,7 @@ class Hop {
     let sinceMs = performance.now()
     this.options.stream.on('data', (data: Buffer) => void (this.bytes += data.length))
     const timer = setInterval(() => {
+      if (this.options.stream.writableLength === 0) this.requests = 0
       if (this.bytes < SSH_LIMITS.rekeyEveryBytes && performance.now() - sinceMs < SSH_LIMITS.rekeyEveryMs) return
       this.bytes = 0
       sinceMs = performance.now()
@@ -221,10 +227,9 @@ class Hop {
   private async run(script: string): Promise<Result<RemoteProcess, ReachCode>> {
     const opened = await this.channel<ClientChannel>((done) => this.client.exec(SHELL_COMMAND, done))
     if (!opened.ok) return opened
-    const stream = opened.value
+    const stream = new ChannelStream(opened.value, this.flooded)
     let complaints = ''
-    stream.stderr.setEncoding('utf8').on('data', (text: string) => void (complaints = (complaints + text).slice(-SSH_LIMITS.complaintsCharactersMax)))
-    stream.on('error', () => undefined)
+    opened.value.stderr.setEncoding('utf8').on('data', (text: string) => void (complaints = (complaints + text).slice(-SSH_LIMITS.complaintsCharactersMax)))
     stream.write(scriptLine(script))
     return ok({ stream, complaints: () => complaints })
   }
@@ -238,7 +243,8 @@ class Hop {
       }
       return 'path' in to ? this.client.openssh_forwardOutStreamLocal(to.path, answer) : this.client.forwardOut('127.0.0.1', 0, to.host, to.port, answer)
     })
-    return opened.ok || !isNotThere ? opened : { ok: false, error: nothingThere(this.options.settings, opened.error.message) }
+    if (opened.ok) return ok(new ChannelStream(opened.value, this.flooded))
+    return isNotThere ? { ok: false, error: nothingThere(this.options.settings, opened.error.message) } : opened
   }
 
   /** What comes too late is closed again. */
@@ -259,7 +265,7 @@ class Hop {
           if (error) return refused(error.message)
           stream.on('error', () => undefined)
           if (this.ending.off(lost)) settle(ok(stream))
-          else stream.destroy()
+          else new ChannelStream(stream, this.flooded).destroy()
         })
       } catch (error) {
         refused(error instanceof Error ? error.message : String(error))

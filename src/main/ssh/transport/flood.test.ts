@@ -1,0 +1,54 @@
+/** Servers that let the user in, and then break the rules of channels. Each loses its connection within a few megabytes. */
+import { once } from 'node:events'
+import type { Socket } from 'node:net'
+import type { Connection as ClientConnection } from 'ssh2'
+import { expect, it } from 'vitest'
+import { value } from '../../../../test/integration/support/console'
+import { openTestNetwork, startTestServer } from '../../../../test/integration/support/ssh-server'
+
+const MEMORY_BYTES_MAX = 50 * 1024 * 1024
+/** No divisor of a channel's window: ssh2 notices only a window of exactly zero. */
+const PACKET = Buffer.alloc(30_001, 'x')
+/** A test that fails stops here, before the machine's memory does. */
+const PACKETS_MAX = 10_000
+
+interface Inside {
+  readonly _sock: Socket
+  readonly _protocol: { channelData(channel: number, data: Buffer): void; openssh_authAgent(channel: number, window: number, packetBytes: number): void; ping(): void }
+}
+
+/** Runs one program on a server that reads nothing from then on. */
+async function runOnDeafServer() {
+  const clients: ClientConnection[] = []
+  const { settings } = await startTestServer({ connected: (client) => void clients.push(client.on('session', (accept) => accept().on('exec', (begin) => void begin()))) })
+  const connection = value(await openTestNetwork(settings).network.connect('db1'))
+  const { stream } = value(await connection.run('cat'))
+  const server = clients[0] as unknown as Inside
+  server._sock.removeAllListeners('data')
+  return { connection, stream, server }
+}
+
+it('a channel closes although the server never agrees', async () => {
+  const { stream } = await runOnDeafServer()
+  await once(stream.destroy(), 'close')
+  expect(stream.closed).toBe(true)
+})
+
+it.each<[string, boolean, (protocol: Inside['_protocol']) => void]>([
+  ['output beyond its window', false, (protocol) => protocol.channelData(0, PACKET)],
+  ['output on a closed channel', true, (protocol) => protocol.channelData(0, PACKET)],
+  ['channels of its own', false, (protocol) => protocol.openssh_authAgent(1, PACKET.length, PACKET.length)],
+  ['requests', false, (protocol) => protocol.ping()],
+])('a server that floods with %s is disconnected', async (_what, isClosed, send) => {
+  const { connection, stream, server } = await runOnDeafServer()
+  const ends: string[] = []
+  connection.onClose(({ message }) => void ends.push(message))
+  if (isClosed) stream.destroy()
+  const before = process.memoryUsage().rss
+  for (let sent = 0; sent < PACKETS_MAX && ends.length === 0; sent += 1) {
+    send(server._protocol)
+    await new Promise(setImmediate)
+  }
+  expect(ends).toEqual(['db1 sent far more than it was asked for.'])
+  expect(process.memoryUsage().rss - before).toBeLessThan(MEMORY_BYTES_MAX)
+})
