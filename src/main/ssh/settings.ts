@@ -30,6 +30,8 @@ export interface HostSettings {
   readonly hashKnownHosts: boolean
   /** Further keys that the host proves to have are remembered too. */
   readonly updateHostKeys: boolean
+  /** The configuration has its own list of algorithms for the host. Only then may the system's `ssh` use a weak one. */
+  readonly namesAlgorithms: boolean
   /** Why only the system's own `ssh` can connect, as an option's name: `GSSAPIAuthentication`, `PKCS11Provider`. Null: nothing needs it. */
   readonly needsSystemSsh: string | null
 }

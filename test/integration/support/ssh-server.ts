@@ -23,7 +23,11 @@ export interface TestServerOptions extends Partial<ServerConfig> {
   readonly connected?: (client: ClientConnection) => void
 }
 
-export const makeKey = (): { readonly private: string; readonly public: string } => utils.generateKeyPairSync('ed25519')
+/** ssh2 damages a key that begins with a zero byte: such a key is drawn again. */
+export function makeKey(passphrase?: string): { readonly private: string; readonly public: string } {
+  const key = passphrase === undefined ? utils.generateKeyPairSync('ed25519') : utils.generateKeyPairSync('ed25519', { passphrase, cipher: 'aes256-ctr', rounds: 1 })
+  return utils.parseKey(key.private, passphrase) instanceof Error ? makeKey(passphrase) : key
+}
 
 const letIn = (context: AuthContext): void => (context.method === 'publickey' ? context.accept() : context.reject(['publickey']))
 
@@ -63,7 +67,7 @@ interface Inside {
 }
 
 const GLOBAL_REQUEST = 80
-const field = (content: Buffer | string): Buffer => {
+export const field = (content: Buffer | string): Buffer => {
   const length = Buffer.alloc(4)
   length.writeUInt32BE(Buffer.byteLength(content))
   return Buffer.concat([length, Buffer.from(content)])
@@ -87,8 +91,15 @@ export function claimKey(client: ClientConnection, publicKey: string): Promise<v
 
 export const settingsOf = (port: number, knownHosts: string, identity: string): HostSettings => ({
   name: 'db1', address: '127.0.0.1', port, user: 'ops', via: [], proxyCommand: null, hostKeyAlias: null, identityFiles: [identity], identitiesOnly: true, identityAgent: null,
-  certificateFiles: [], userKnownHostsFiles: [knownHosts], globalKnownHostsFiles: [], strictHostKeyChecking: 'yes', hashKnownHosts: false, updateHostKeys: true, needsSystemSsh: null,
+  certificateFiles: [], userKnownHostsFiles: [knownHosts], globalKnownHostsFiles: [], strictHostKeyChecking: 'yes', hashKnownHosts: false, updateHostKeys: true, namesAlgorithms: false, needsSystemSsh: null,
 })
+
+/** Writes the settings as a file for `ssh -F`, and returns its path. */
+export function configOf({ address, port, user, identityFiles, userKnownHostsFiles }: HostSettings, ...more: readonly string[]): string {
+  const file = path.join(temporaryFolder(), 'config')
+  writeFileSync(file, [`HostName ${address}`, `Port ${port}`, `User ${user}`, `IdentityFile ${identityFiles[0]}`, 'IdentityAgent none', `UserKnownHostsFile ${userKnownHostsFiles[0]}`, ...more, ''].join('\n'))
+  return file
+}
 
 /** Connects as a console does. */
 export function openTestNetwork(settings: HostSettings, questions: Partial<Questions> = {}): { readonly network: Network; readonly steps: Step[] } {

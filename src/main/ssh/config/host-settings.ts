@@ -3,6 +3,7 @@ import type { HostSettings } from '../settings'
 import type { Here } from './here'
 import { needsSystemSsh } from './needs-system-ssh'
 import { isNone, isOn, textOf, type Options } from './options'
+import type { Reading } from './reader'
 import { expand, expandHome, expandPath, tokensOf } from './tokens'
 
 /** Everything else is `ask`. */
@@ -12,8 +13,8 @@ const STRICT: Readonly<Record<string, HostSettings['strictHostKeyChecking']>> = 
   'accept-new': 'accept-new',
 }
 
-/** `asked` is the host as the user wrote it, without user and port. */
-export async function hostSettings(name: string, asked: string, options: Options, here: Here): Promise<HostSettings> {
+/** `options` has every default too; the reading has only what the files say. */
+export async function hostSettings(name: string, options: Options, { asked: { host: asked }, here, options: written }: Reading): Promise<HostSettings> {
   const tokens = tokensOf(asked, options, here)
   const filesOf = (option: string): readonly string[] => (options.get(option) ?? []).filter((file) => !isNone(file))
   const full = (path: string): string => expandPath(path, tokens, here)
@@ -36,6 +37,7 @@ export async function hostSettings(name: string, asked: string, options: Options
     strictHostKeyChecking: STRICT[textOf(options, 'stricthostkeychecking')?.toLowerCase() ?? ''] ?? 'ask',
     hashKnownHosts: isOn(options, 'hashknownhosts'),
     updateHostKeys: isOn(options, 'updatehostkeys'),
+    namesAlgorithms: ['kexalgorithms', 'hostkeyalgorithms', 'ciphers', 'macs'].some((option) => written.has(option)),
   }
   return { ...settings, needsSystemSsh: await needsSystemSsh(options, settings, here) }
 }

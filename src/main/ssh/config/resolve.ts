@@ -42,12 +42,12 @@ export async function resolveHost(name: string, options: ResolveOptions): Promis
   // The user can agree only to what was found: none of it runs if a part of the configuration could not be read.
   const mayExec = commands.length > 0 && files.problems.length === 0 && (await mayRun(commands))
   const answer = program === null ? ok(null) : await askSsh(asked.value, { program, configFile, environment: here.environment, mayExec })
-  if (answer.ok && answer.value !== null) return ok(await hostSettings(name, asked.value.host, withFiles(answer.value, reading), here))
+  if (answer.ok && answer.value !== null) return ok(await hostSettings(name, withFiles(answer.value, reading), reading))
   // Our own reader knows fewer options than `ssh`. What it cannot read counts only where `ssh` has no answer.
   if (files.problems[0] !== undefined) return unreadable(files.problems[0])
   if (!answer.ok) return answer
   const final = mayExec ? await read((command) => succeeds(command, here.environment)) : reading
-  return ok(await hostSettings(name, asked.value.host, ownOptions(final), here))
+  return ok(await hostSettings(name, ownOptions(final), final))
 }
 
 /** Returns what the configuration would run for a host, first for looking it up, then for connecting to it. Runs none of it. */

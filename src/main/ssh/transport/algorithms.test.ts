@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { agreedOn, weaknessOf, type Agreed } from './algorithms'
+import { agreedOn, weakAmong, type Agreed } from './algorithms'
 
 const GOOD: Agreed = { kex: 'curve25519-sha256', hostKey: 'ssh-ed25519', cipher: 'aes256-gcm@openssh.com', mac: '<implicit>' }
 
@@ -11,8 +11,8 @@ it('what was agreed on is told whole', () => {
 it.each([
   ['kex', 'diffie-hellman-group1-sha1'], ['kex', 'diffie-hellman-group-exchange-sha1'], ['hostKey', 'ssh-rsa'], ['hostKey', 'ssh-rsa-cert-v01@openssh.com'], ['hostKey', 'ssh-dss'], ['cipher', 'aes256-cbc'], ['cipher', '3des-cbc'],
   ['mac', 'hmac-sha1'], ['mac', 'hmac-sha1-etm@openssh.com'], ['mac', 'hmac-md5-96'],
-] as const)('as %s, %s is weak', (part, name) => expect(weaknessOf({ ...GOOD, [part]: name })?.text).toContain(name))
+] as const)('as %s, %s is weak', (part, name) => expect(weakAmong({ ...GOOD, [part]: name }, true)).toEqual([name]))
 
 it.each([
   ['kex', 'diffie-hellman-group14-sha256'], ['kex', 'sntrup761x25519-sha512@openssh.com'], ['hostKey', 'rsa-sha2-512'], ['cipher', 'chacha20-poly1305@openssh.com'], ['mac', 'umac-128-etm@openssh.com'],
-] as const)('as %s, %s is not', (part, name) => expect(weaknessOf({ ...GOOD, [part]: name })).toBeNull())
+] as const)('as %s, %s is not', (part, name) => expect(weakAmong({ ...GOOD, [part]: name }, true)).toEqual([]))

@@ -4,7 +4,6 @@
  * CVE-2023-48795).
  */
 import type { Algorithms } from 'ssh2'
-import type { Step } from '../connection'
 
 export const OFFERED = {
   kex: ['curve25519-sha256', 'curve25519-sha256@libssh.org', 'ecdh-sha2-nistp256', 'ecdh-sha2-nistp384', 'ecdh-sha2-nistp521'],
@@ -12,6 +11,11 @@ export const OFFERED = {
   hmac: ['hmac-sha2-256-etm@openssh.com', 'hmac-sha2-512-etm@openssh.com', 'hmac-sha2-256', 'hmac-sha2-512'],
   compress: ['none'],
 } satisfies Algorithms
+
+const CHACHA = 'chacha20-poly1305@openssh.com'
+
+/** Options for the system's `ssh`. By itself it prefers ChaCha20, and allows SHA-1 in MACs. */
+export const OFFERED_BY_SSH = { Ciphers: [...OFFERED.cipher, CHACHA].join(), MACs: [...OFFERED.hmac, 'umac-128-etm@openssh.com', 'umac-128@openssh.com'].join() }
 
 export interface Agreed {
   readonly kex: string
@@ -27,9 +31,6 @@ export const agreedOn = ({ kex, hostKey, cipher, mac }: Agreed): string =>
 /** SHA-1 in MACs is not broken, but nothing is left that needs it. */
 const WEAK = /sha1\b|sha1-|md5|^ssh-rsa|^ssh-dss|cbc|arcfour|3des/
 
-/** What ssh2 never agrees on, and the system's `ssh` does where its configuration or its age allows it. Null: nothing. */
-export function weaknessOf({ kex, hostKey, cipher, mac }: Agreed): Step | null {
-  const weak = [kex, hostKey, cipher, mac].filter((name) => WEAK.test(name))
-  if (weak.length === 0) return null
-  return { step: 'key-exchange', ok: false, code: null, text: `Weak, but your ssh allows it: ${weak.join(', ')}.`, hint: 'Update the SSH server on that host, then take what allows it out of your SSH configuration.' }
-}
+/** Returns what ssh2 never agrees on, and the system's `ssh` does where its configuration or its age allows it. */
+export const weakAmong = ({ kex, hostKey, cipher, mac }: Agreed, isStrict: boolean): readonly string[] =>
+  [kex, hostKey, cipher, mac].filter((name) => WEAK.test(name) || (name === CHACHA && !isStrict))

@@ -4,7 +4,7 @@ import type { ReachCode } from '../../../../contract/reach'
 import { stepOf, type Step } from '../../connection'
 import { acceptedKey, changedKey, knownKey, placeOf, revokedKey, unknownKey } from '../../trust'
 import type { HostSettings } from '../../settings'
-import { agreedOn, weaknessOf, type Agreed } from '../algorithms'
+import { agreedOn, weakAmong, type Agreed } from '../algorithms'
 import { broken, loginRejected, noCommonAlgorithm, noSsh, partlyIn } from '../failures'
 
 const SAID_CHARACTERS_MAX = 4_000
@@ -25,10 +25,14 @@ export class Log {
   refusal = ''
   /** Since version 8.5 `ssh` puts user and host before what a server asks, so that nothing of it can pass for a question of its own. */
   marksServers = false
+  /** Set if `ssh` agreed on a weak algorithm that the user did not ask for. */
+  tooWeak: Failure<ReachCode> | null = null
   private readonly options: LogOptions
   /** Warnings and errors, the last of them. */
   private said = ''
   private agreed: Agreed = { kex: '', hostKey: '', cipher: '', mac: '' }
+  /** Both ends use the strict key exchange, which stops Terrapin. */
+  private isStrict = false
   private shownKey = ''
   private knownAt = ''
   private attempt: string | null = null
@@ -47,14 +51,15 @@ export class Log {
     }],
     [/^debug1: kex: algorithm: (\S+)/, (kex) => (this.agreed = { ...this.agreed, kex })],
     [/^debug1: kex: host key algorithm: (\S+)/, (hostKey) => (this.agreed = { ...this.agreed, hostKey })],
+    // Plain zlib unpacks data before the login. No option keeps `ssh` from offering it.
+    [/^debug1: kex: .* compression: (zlib)$/, (name) => (this.tooWeak = noCommonAlgorithm(this.options.settings, name))],
     [/^debug1: kex: client->server cipher: (\S+) MAC: (\S+)/, (cipher, mac) => (this.agreed = { ...this.agreed, cipher, mac })],
     [/^debug1: Server host (?:key|certificate): (\S+ SHA256:[\w+/]+)/, (key) => (this.shownKey = key)],
     [/^debug1: Found (?:CA )?key in (.+):(\d+)$/, (file, line) => (this.knownAt = placeOf({ file, line }))],
+    [/^debug1: .*resetting send seqnr/, () => (this.isStrict = true)],
     [/^debug1: SSH2_MSG_NEWKEYS sent/, () => {
       this.done('host-key', this.knownAt === '' ? acceptedKey(this.shownKey) : knownKey(this.shownKey, this.knownAt))
-      this.done('key-exchange', agreedOn(this.agreed), 'login')
-      const weakness = weaknessOf(this.agreed)
-      if (weakness !== null) this.options.tell(weakness)
+      this.judgeAlgorithms()
     }],
     [/^debug1: Offering public key: (.+) (\S+) SHA256:/, (file, type) => (this.attempt = `key ${file}${type.endsWith('-CERT') ? ' and its certificate' : ''}`)],
     [/^debug1: Next authentication method: (?!publickey)(\S+)/, (method) => (this.attempt = method === 'keyboard-interactive' ? 'questions of the server' : method)],
@@ -98,6 +103,14 @@ export class Log {
   private done(step: Step['step'], text: string, next = this.stage): void {
     this.options.tell(stepOf(step, ok(null), text))
     this.stage = next
+  }
+
+  private judgeAlgorithms(): void {
+    const { settings, tell } = this.options
+    const weak = weakAmong(this.agreed, this.isStrict).join(', ')
+    if (weak !== '' && !settings.namesAlgorithms) return void (this.tooWeak = noCommonAlgorithm(settings, weak))
+    this.done('key-exchange', agreedOn(this.agreed), 'login')
+    if (weak !== '') tell({ step: 'key-exchange', ok: false, code: null, text: `Weak, but your ssh allows it: ${weak}.`, hint: 'Update the SSH server on that host, then take what allows it out of your SSH configuration.' })
   }
 
   private connected(): void {

@@ -14,6 +14,7 @@ import { SSH_LIMITS } from '../../limits'
 import type { HostSettings } from '../../settings'
 import { SHELL_COMMAND, scriptLine } from '../../shell'
 import { placeForSockets } from '../../socket-place'
+import { OFFERED_BY_SSH } from '../algorithms'
 import { Ending } from '../ending'
 import { ended, noChannel, nothingThere, silent, unanswered } from '../failures'
 import { isSilent } from '../silence'
@@ -56,6 +57,7 @@ function masterArguments({ settings, via, config, acceptNew }: SystemSshOptions,
     ControlPersist: 'no', ClearAllForwardings: 'yes', RemoteCommand: 'none', LogLevel: 'DEBUG1',
     RekeyLimit: `${SSH_LIMITS.rekeyEveryBytes} ${SSH_LIMITS.rekeyEveryMs / 1000}`,
     ServerAliveInterval: SSH_LIMITS.keepaliveEveryMs / 1000, ServerAliveCountMax: SSH_LIMITS.keepalivesMissedMax,
+    ...(!settings.namesAlgorithms && OFFERED_BY_SSH),
     // `no` would let a changed key pass.
     ...((acceptNew || settings.strictHostKeyChecking === 'no') && { StrictHostKeyChecking: 'accept-new' }),
   }
@@ -146,6 +148,7 @@ class Master {
     const before = this.log.stage
     const isFurther = this.log.hear(line)
     if (this.log.isKeyChanged) return this.end(this.log.explain())
+    if (this.log.tooWeak !== null) return this.end(this.log.tooWeak)
     if (!isFurther) return
     this.touching?.abort()
     this.expectProgress()
