@@ -149,10 +149,10 @@ export interface SocketLike {
 }
 
 /** One line for each message. @param greeted takes the first line that arrives, which is no message */
-export function socketChannel(socket: SocketLike, greeted?: (line: string) => void): Channel {
+export function socketChannel(socket: SocketLike, greeted?: (line: string) => void, unsentMax = UNSENT_MAX): Channel {
   let greet = greeted
   const end = createEnd((message) => {
-    if (socket.writableLength <= UNSENT_MAX) socket.write(`${textOf(message)}\n`)
+    if (socket.writableLength <= unsentMax) socket.write(`${textOf(message)}\n`)
     else socket.destroy()
   }, () => socket.end(() => socket.destroy()))
   const read = lineReader(WIRE_LIMITS.messageBytesMax, (line) => {

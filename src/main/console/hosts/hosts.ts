@@ -1,10 +1,10 @@
 /** The machines that clusters run on: the console's own, and others that are reached over SSH. */
 import { ok, type Result } from '../../../core/base'
-import { socketChannel } from '../../../wire/channel'
 import type { EnterCode, ReachCode, ReachStep } from '../../../contract/reach'
 import { stepOf, type Network } from '../../ssh'
 import type { Host } from './host'
 import { enterHost, readPrograms, type Entered, type Programs } from './remote/enter'
+import { keeperChannel } from './remote/lines'
 import { RemoteHost } from './remote/remote-host'
 
 /** What is remembered of another host, so that its members are known before it is reached. */
@@ -68,7 +68,7 @@ export class Hosts {
       name, address, directory, log: this.options.log, program: async () => (await this.readPrograms()).wanted.version,
       enter: async () => {
         const entered = await this.enter(name, this.network(config))
-        return entered.ok ? ok(socketChannel(entered.value.stream)) : entered
+        return entered.ok ? ok(keeperChannel(entered.value.stream)) : entered
       },
     })
     this.others.set(key, host)

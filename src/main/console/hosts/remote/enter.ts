@@ -86,7 +86,8 @@ async function enter(connection: Connection, { entrance, contents, wanted }: Pro
       else if (said.kind === 'open') return ok({ stream: lines.rest(), directory: String(said.directory), address: String(said.address) })
       else return refuse(stream, said.kind === 'failed' ? said.code : '', said.kind === 'failed' ? said.text : 'It asked for the same program again.')
     }
-  } catch {
+  } catch (error) {
+    if (error instanceof RangeError) return refuse(stream, 'start-failed', 'Its login shell does not stop printing.')
     return refuse(stream, 'start-failed', `Quorate could not start there. ${complaints().trim() || 'The host said nothing.'}`)
   } finally {
     clearTimeout(timer)

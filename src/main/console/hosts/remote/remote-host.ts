@@ -179,7 +179,7 @@ export class RemoteHost implements Host {
     }
     const answer = await client.call(name, input)
     if (!answer.ok) return HOST_CODES.includes(answer.error.code) ? { ok: false, error: answer.error as Failure<HostCode> } : this.unreachable(answer.error)
-    const parsed = v.safeParse(schema, answer.value)
+    const parsed = v.safeParse(schema, answer.value, { abortEarly: true })
     return parsed.success ? ok(parsed.output) : this.unreachable({ code: 'internal', message: 'its keeper answered something else than was asked.' })
   }
 
@@ -198,7 +198,7 @@ export class RemoteHost implements Host {
   }
 
   private receive(received: unknown): void {
-    const parsed = v.safeParse(newsSchema, received)
+    const parsed = v.safeParse(newsSchema, received, { abortEarly: true })
     if (!parsed.success) return this.distrust()
     const news = parsed.output
     if (news.kind === 'here') this.compare(news)
