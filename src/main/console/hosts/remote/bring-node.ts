@@ -24,6 +24,14 @@ const VERSION_CHARACTERS = 16
 /** Sent in pieces, so that people see how far it is. */
 const PIECE_BYTES = MEGABYTE
 
+/** Prints three lines: the system, its C library, and whether a program in Quorate's folder could run. Leaves nothing. */
+const LOOK_SCRIPT = `uname -sm; getconf GNU_LIBC_VERSION || echo other
+export LC_ALL=C
+folder="$HOME"/${REMOTE_PLACES.root}
+[ -d "$folder" ] || folder=$HOME
+if file=$(mktemp "$folder/.try.XXXXXX" 2>&1); then chmod 700 "$file"; "$file" 2>/dev/null && home=fine || home=noexec; rm -f "$file"; else home="unwritable $file"; fi
+echo "$home"`
+
 type Brought = Result<null, EnterCode | ReachCode>
 
 /** Hears what is sent to a host, before and while that is done. `share`: how much of it, from 0 to 1. */
@@ -31,11 +39,13 @@ export type TellSent = (text: string, share: number) => void
 
 /** @param why what the host has: that is the failure where nothing better can be brought */
 export async function bringNode(connection: Connection, why: Failure<EnterCode | ReachCode>, tell: TellSent): Promise<Brought> {
-  const found = await linesOf(connection, () => 'uname -sm; getconf GNU_LIBC_VERSION || echo other', null, 2)
+  const found = await linesOf(connection, () => LOOK_SCRIPT, null, 3)
   if (!found.ok) return found
-  const [system = '', library = ''] = found.value.lines
+  const [system = '', library = '', home = ''] = found.value.lines
   const file = nodeFor(system, library)
   if (file === null) return { ok: false, error: { ...why, message: `${why.message} None that Quorate has runs there (${system}, ${library}).` } }
+  if (home === 'noexec') return fail(why.code, `${why.message} Programs in the home folder may not run.`, 'Install Node 20 or newer there, or mount the folder without noexec.')
+  if (/^unwritable.*(Read-only|denied)/.test(home)) return fail('read-only', `${why.message} None can be put there.`, 'The home folder there has to be writable for its user.')
   const node = await readFile(file)
   const content = await promisify(gzip)(node, { level: constants.Z_BEST_SPEED })
   const told = (share: number): void => tell(`${why.message} It gets the one that came with Quorate: ${Math.ceil(content.length / MEGABYTE)} MB are sent.`, share)

@@ -4,7 +4,7 @@
  */
 import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, writeSync } from 'node:fs'
+import { chmodSync, closeSync, existsSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, statSync, writeSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import os from 'node:os'
 import path from 'node:path'
@@ -61,6 +61,16 @@ async function take(enough: (held: Buffer) => number): Promise<Buffer> {
 }
 
 const hashOf = (content: Uint8Array): string => createHash('sha256').update(content).digest('hex')
+
+/** The folder may be there already, or another console may make it at the same moment. */
+function makePrivateFolder(folder: string): void {
+  try {
+    mkdirSync(folder, { mode: 0o700 })
+  } catch (error) {
+    if (!existsSync(folder)) throw error
+    if ((statSync(folder).mode & 0o077) !== 0) chmodSync(folder, 0o700)
+  }
+}
 
 /** The program is whole, or is not there at all: it gets its name once it is durable. */
 async function putProgram(folder: string, { files }: ToEntrance): Promise<void> {
@@ -120,7 +130,7 @@ async function enter(): Promise<void> {
   const root = path.join(os.homedir(), REMOTE_PLACES.root)
   const folder = path.join(root, REMOTE_PLACES.programs, wanted.version)
   // One by one: made together, a disk that cannot be written passes for a folder that is missing.
-  for (const each of [root, path.dirname(folder)]) if (!existsSync(each)) mkdirSync(each, { mode: 0o700 })
+  for (const each of [root, path.dirname(folder)]) makePrivateFolder(each)
   if (!existsSync(folder)) await putProgram(folder, wanted)
   checkProgram(folder, wanted)
   const keeper = await reachKeeper(root, folder)
