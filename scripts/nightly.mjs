@@ -14,6 +14,8 @@ const PARTS = {
   crashes: { argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '500' } },
   hosts: { argv: vitest('test/integration/hosts/histories.test.ts'), env: { HOSTS_ROUNDS: '20' } },
   'known-hosts': { argv: vitest('src/main/ssh/known-hosts/remember.test.ts'), env: { KNOWN_HOSTS_KILLS: '200' } },
+  rekey: { argv: vitest('src/main/ssh/transport/rekey.test.ts'), env: { REKEY_MEBIBYTES: '3200' } },
+  keeper: { argv: vitest('src/main/console/hosts/remote/hostile.test.ts'), env: { KEEPER_FRAMES: '10000000' } },
   simulator: { argv: [inRoot('scripts', 'sim.mjs'), '--nightly'], env: {} },
   explore: { argv: vitest('test/simulation/explore.test.ts'), env: { EXPLORE: 'whole' } },
   pictures: { argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@pictures'], env: {} },

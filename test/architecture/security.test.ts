@@ -41,3 +41,13 @@ describe('pages', () => {
 
   it('register one scheme, once', () => expect(naming(/registerSchemesAsPrivileged/)).toEqual(['src/main/desktop/scheme.ts']))
 })
+
+describe('other hosts', () => {
+  it('are connected to by ssh2 in one file, which checks their keys', () => expect(naming(/\bClient\b[^]*from 'ssh2'[^]*new Client\(|ssh2\.Client/)).toEqual(['src/main/ssh/transport/ssh2.ts']))
+
+  it('get one fixed command', () => expect(read('src/main/ssh/transport/ssh2.ts').match(/client\.(exec|shell)\([^,]*/g)).toEqual(['client.exec(SHELL_COMMAND']))
+
+  it('are asked for no privilege, and for nothing that starts by itself', () => {
+    expect(naming(/\b(sudo|doas|setuid|crontab|systemctl|authorized_keys)\b/).filter((name) => /\/hosts?\//.test(name))).toEqual([])
+  })
+})

@@ -73,6 +73,10 @@ describe.skipIf(!mayHaveHosts() || !etcdInstalled())('an etcd behind two jump ho
     const hosts = hostsBefore()
     const sockets = placeForSockets()
     const data = temporaryFolder()
+    // Only the host's own processes are named.
+    const traces = (): string => hosts.inside('host1', 'ss -ltuxnpH | grep -o "users:.*"; ls -A ~ /tmp')
+    const programs = (): readonly string[] => hosts.processes('host1').filter((each) => !/\[listener\]|<defunct>|ps -eo/.test(each))
+    const untouched = traces()
     const serve = await startServe(['--data', data, '--no-sandbox-cluster'])
     const client = clientOf(serve.url)
     const target: Target = {
@@ -96,8 +100,14 @@ describe.skipIf(!mayHaveHosts() || !etcdInstalled())('an etcd behind two jump ho
     hosts.act('start', 'jump2')
     await untilState(client, id, 'quorate', TIMEOUT_MS)
 
+    client.open('hosts.used', {}, () => undefined)
+    value(await client.call('hosts.retry', { name: 'host1', sshConfig: hosts.config }))
+    await until('the host to be read', TIMEOUT_MS, () => programs().some((each) => each.includes('read -r')))
+    expect(traces()).toBe(untouched)
     serve.process.kill('SIGKILL')
     await serve.exit
+    await until('no process to be left on the host', TIMEOUT_MS, () => programs().length === 0)
+    expect(traces()).toBe(untouched)
     const next = await startServe(['--data', data])
     const again = clientOf(next.url)
     await untilState(again, id, 'quorate', TIMEOUT_MS)
