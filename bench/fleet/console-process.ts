@@ -1,0 +1,43 @@
+/**
+ * The console's own code for hosts, without clusters: console-process CONFIG HOST... A window speaks on descriptor 3; the hosts are reached once it
+ * watches them. Each message of the parent is answered with what the process has used. Not measured: writing history, and loading the package ssh2
+ * once, which this bundle does at its start.
+ */
+import { readFileSync } from 'node:fs'
+import { Socket } from 'node:net'
+import type { ClusterInfo } from '../../src/contract/clusters'
+import { hostsContract } from '../../src/contract/hosts'
+import { hostHandlers } from '../../src/main/console/host-handlers'
+import type { QuestionDesk } from '../../src/main/console/questions'
+import { UsedHosts } from '../../src/main/console/used-hosts'
+import { createWays } from '../../src/main/console/ways'
+import { NOBODY, openNetwork } from '../../src/main/ssh'
+import { socketChannel } from '../../src/wire/channel'
+import { serveChannel } from '../../src/wire/serve'
+
+export interface Usage {
+  readonly cpuMs: number
+  /** Of the programs that it ran: `ssh -G`. */
+  readonly childrenCpuMs: number
+  readonly residentMb: number
+  /** How many tries to reach a host have failed. */
+  readonly failures: number
+}
+
+const TICK_MS = 10
+const [sshConfig = '', ...names] = process.argv.slice(2)
+const ways = createWays()
+const network = openNetwork({ config: sshConfig, questions: NOBODY, tell: ways.tell })
+let failures = 0
+const used = new UsedHosts({
+  network: () => network, clusters: () => names.map((id) => ({ id, paused: false }) as ClusterInfo), stateOf: () => null, targetOf: (via) => ({ via, sshConfig }),
+  tell: () => void (failures += 1), nowMs: Date.now, onFigures: () => undefined,
+})
+const desk = { answer: () => false } as unknown as QuestionDesk
+serveChannel(socketChannel(new Socket({ fd: 3 })), hostsContract, hostHandlers({ desk, ways, used }), { log: console })
+
+process.on('disconnect', () => process.exit()).on('message', () => {
+  const { user, system } = process.cpuUsage()
+  const [childrenUser = 0, childrenSystem = 0] = readFileSync('/proc/self/stat', 'utf8').split(') ')[1]?.split(' ').slice(13).map(Number) ?? []
+  process.send?.({ cpuMs: (user + system) / 1000, childrenCpuMs: (childrenUser + childrenSystem) * TICK_MS, residentMb: process.memoryUsage.rss() / 1e6, failures } satisfies Usage)
+})
