@@ -7,13 +7,15 @@ import type { Settings } from '../../contract/system'
 import { shareOf, type HostFigures } from '../../core/host'
 import { knownOr, unknown, type ExpectedMember } from '../../core/observation'
 import type { HostWord } from '../../core/observe'
-import { lookUp, stepOf, type Network } from '../ssh'
+import { lookUp, stepOf, takeTurns, type Network } from '../ssh'
 import { HostReader } from './hosts'
 import { createTopic } from './topic'
 import type { Ways } from './ways'
 
 /** Hosts that speak within this time are told together. */
 const GATHER_MS = 100
+/** Between the work for two hosts, so that the window's calls are answered meanwhile. */
+const TURN_EVERY_MS = 2
 
 export interface UsedHostsOptions {
   readonly network: (config: string | null) => Pick<Network, 'connect'>
@@ -71,6 +73,7 @@ export class UsedHosts {
   private readonly options: UsedHostsOptions
   private readonly entries = new Map<string, Entry>()
   private readonly topic = createTopic<readonly UsedHost[]>()
+  private readonly turn = takeTurns(TURN_EVERY_MS)
   private readonly timer: NodeJS.Timeout
   private gathering: NodeJS.Timeout | undefined
 
@@ -130,7 +133,7 @@ export class UsedHosts {
     for (const [key, place] of places) {
       const entry = this.entries.get(key) ?? this.add(key, place)
       entry.place = place
-      if (!place.isIdle || entry.reader.transport !== null) entry.reader.ask()
+      if (!place.isIdle || entry.reader.transport !== null) void this.turn().then(() => entry.reader.ask())
       else entry.reader.rest()
     }
   }
@@ -174,7 +177,8 @@ export class UsedHosts {
 
   private find(entry: Entry): void {
     const { name, sshConfig = null } = entry.place
-    void findHost(name, sshConfig).then(async (known) => {
+    void this.turn().then(async () => {
+      const known = await findHost(name, sshConfig)
       entry.known = { ...known, via: await wayTo(known.via, sshConfig) }
       this.changed()
     })

@@ -5,10 +5,12 @@ import { createTopic } from './topic'
 
 /** More than anybody reaches through one console; the oldest is forgotten. */
 const WAYS_MAX = 1_000
+/** Each message holds all ways, so steps are gathered: this long for each host that is known. */
+const GATHER_MS_PER_WAY = 5
 
 export interface Ways {
   readonly tell: (host: string, step: ReachStep<string>) => void
-  /** Calls the listener now and after each step. Returns the function that ends it. */
+  /** Calls the listener now and after new steps. Returns the function that ends it. */
   watch(listener: (ways: readonly HostWay[]) => void): () => void
 }
 
@@ -17,6 +19,7 @@ export function createWays(): Ways {
   const ways = new Map<string, readonly ReachStep<string>[]>()
   const topic = createTopic<readonly HostWay[]>()
   const list = (): readonly HostWay[] => [...ways].map(([name, steps]) => ({ name, steps }))
+  let gathering: NodeJS.Timeout | undefined
   return {
     tell: (host, step) => {
       const before = ways.get(host) ?? []
@@ -30,7 +33,10 @@ export function createWays(): Ways {
       ways.set(host, [...(step.step === 'name' ? [] : step.step === 'connection' ? before.filter((each) => each.step === 'name') : kept), step])
       const [oldest] = ways.keys()
       if (ways.size > WAYS_MAX && oldest !== undefined) ways.delete(oldest)
-      topic.publish(list())
+      gathering ??= setTimeout(() => {
+        gathering = undefined
+        topic.publish(list())
+      }, GATHER_MS_PER_WAY * ways.size).unref()
     },
     watch: (listener) => {
       listener(list())

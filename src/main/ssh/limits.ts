@@ -5,8 +5,8 @@ export const SSH_LIMITS = {
   handshakeTimeoutMs: 15_000,
   /** After this long a change of the SSH configuration counts. */
   settingsAgeMaxMs: 5_000,
-  /** Between the beginnings of two key exchanges; each takes about as much processor time. */
-  exchangeEveryMs: 25,
+  /** Between the beginnings of two key exchanges, or two look-ups. A host takes about as much processor time. */
+  turnEveryMs: 20,
   /** For each answer of the server while the user is logged in. The time in which a person is asked does not count. */
   loginTimeoutMs: 15_000,
   /** For a person to touch a security key. Keys themselves wait for half a minute. */

@@ -1,7 +1,11 @@
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { openTestNetwork, startTestServer } from '../../../test/integration/support/ssh-server'
 import { value } from '../../../test/integration/support/console'
+import { fail } from '../../core/base'
+import { SSH_LIMITS } from './limits'
+import { Network } from './network'
+import { NOBODY } from './open'
 
 /** A cable to a port that can be pulled: both ends believe that the connection lasts. */
 async function cableTo(port: number): Promise<{ readonly port: number; readonly pull: () => void }> {
@@ -32,4 +36,14 @@ it('after sleep a connection that still answers goes on, and a dead one is made 
   await network.check()
   expect(await ended).toMatchObject({ code: 'connection-lost', message: 'db1 no longer answers on this connection.' })
   expect(value(await network.connect('db1'))).not.toBe(connection)
+})
+
+it('hosts that are wanted at once are looked up in turn', async () => {
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const resolve = vi.fn(async () => fail('bad-name', 'No such host.'))
+  const network = new Network({ config: null, questions: NOBODY, resolve })
+  for (const name of ['db1', 'db2', 'db3']) void network.connect(name)
+  await vi.advanceTimersByTimeAsync(SSH_LIMITS.turnEveryMs)
+  expect(resolve.mock.calls).toEqual([['db1'], ['db2']])
 })

@@ -9,6 +9,7 @@ import { fingerprint, keyType, rememberKey } from './known-hosts'
 import { SSH_LIMITS } from './limits'
 import type { HostSettings } from './settings'
 import { rememberFurtherKeys, trustOf, type HostTrust } from './trust'
+import { takeTurns } from './turns'
 
 export interface NetworkOptions {
   /** As `ssh -F` takes it; null: the user's own configuration. */
@@ -34,8 +35,8 @@ export class Network {
   private readonly lookedUp = new Map<string, { readonly atMs: number; readonly settings: Promise<Result<HostSettings, ReachCode>> }>()
   /** What only the system's `ssh` could do, by connection: it is not tried in vain again. */
   private readonly onlySsh = new Map<string, string>()
-  /** When the next key exchange may begin. */
-  private nextTurnMs = 0
+  /** Starting `ssh -G` and exchanging keys both block the process that answers the window. */
+  private readonly turns = { lookUp: takeTurns(SSH_LIMITS.turnEveryMs), exchange: takeTurns(SSH_LIMITS.turnEveryMs) }
   private closed = false
   /** How often the connections were checked. What failed before the last time may be tried again at once. */
   checks = 0
@@ -75,7 +76,7 @@ export class Network {
   private lookUp(name: string): Promise<Result<HostSettings, ReachCode>> {
     const known = this.lookedUp.get(name)
     if (known !== undefined && performance.now() - known.atMs < SSH_LIMITS.settingsAgeMaxMs) return known.settings
-    const settings = this.options.resolve(name)
+    const settings = this.turns.lookUp().then(() => this.options.resolve(name))
     this.lookedUp.set(name, { atMs: performance.now(), settings })
     void settings.then((found) => found.ok || this.lookedUp.delete(name))
     return settings
@@ -116,7 +117,7 @@ export class Network {
     if (!stream.ok) return stream
     // Most consoles never reach another host: the package is loaded by the first that does.
     const { connectBySsh2 } = await import('./transport/ssh2')
-    await this.turn()
+    await this.turns.exchange()
     const refused: Buffer[] = []
     const onlySsh: string[] = []
     const reached = await connectBySsh2({
@@ -131,14 +132,6 @@ export class Network {
     const [key] = refused
     const isNew = !reached.ok && reached.error.code === 'host-unknown' && key !== undefined && accepted === null
     return isNew && (await this.learn(settings, key)) ? this.open(settings, via, key) : reached
-  }
-
-  /** Key exchanges take processor time that the window needs too. They begin one after the other, and none waits for another to end. */
-  private async turn(): Promise<void> {
-    const nowMs = performance.now()
-    const waitMs = Math.max(0, this.nextTurnMs - nowMs)
-    this.nextTurnMs = nowMs + waitMs + SSH_LIMITS.exchangeEveryMs
-    if (waitMs > 0) await new Promise((resolve) => setTimeout(resolve, waitMs))
   }
 
   /** The system's own `ssh` goes the whole way, and runs what the configuration says for each host on it. */

@@ -51,6 +51,7 @@ export class HostReader {
 
   /** A question that was not answered is not repeated: answers would pile up on a host that hangs. */
   ask(): void {
+    if (this.closed) return
     this.wantedSinceMs ??= this.options.nowMs()
     if (this.stream === null) {
       if (!this.begins && this.options.nowMs() >= this.nextTryMs) void this.begin()

@@ -23,6 +23,18 @@ export interface ConfigFiles {
   readonly problems: readonly string[]
 }
 
+/** Files as they were last parsed: every host is looked up in the same ones. */
+const lastParsed = new Map<string, ReturnType<typeof parseLines> & { readonly text: string }>()
+
+function parsed(text: string, file: string): ReturnType<typeof parseLines> {
+  const last = lastParsed.get(file)
+  if (last?.text === text) return last
+  if (lastParsed.size === FILES_MAX) lastParsed.clear()
+  const next = { ...parseLines(text, file), text }
+  lastParsed.set(file, next)
+  return next
+}
+
 export function configFiles(uid: number): ConfigFiles {
   const known = new Map<string, Promise<readonly Line[] | null>>()
   const problems: string[] = []
@@ -39,7 +51,7 @@ export function configFiles(uid: number): ConfigFiles {
     if (isOwn && ((found.uid !== 0 && found.uid !== uid) || (found.mode & OTHERS_WRITE) !== 0)) return refuse(`Other users can write to ${file}.`)
     const text = await readFile(file, 'utf8').catch(() => null)
     if (text === null) return null
-    const { lines, problem } = parseLines(text, file)
+    const { lines, problem } = parsed(text, file)
     if (problem !== null) problems.push(problem)
     return lines
   }

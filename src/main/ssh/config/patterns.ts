@@ -2,7 +2,7 @@
 
 /** True if at least one pattern matches and none with `!` does. */
 export function matchesList(text: string, patterns: readonly string[]): boolean {
-  const isMatch = (pattern: string): boolean => matches(text, pattern.match(/./gs) ?? [])
+  const isMatch = (pattern: string): boolean => matches(text, pattern)
   if (patterns.some((pattern) => pattern.startsWith('!') && isMatch(pattern.slice(1)))) return false
   return patterns.some((pattern) => !pattern.startsWith('!') && isMatch(pattern))
 }
@@ -13,7 +13,7 @@ export function matchesFile(name: string, pattern: string): boolean {
 }
 
 /** Goes back to the last `*` only, so that no pattern takes longer than its length times that of the text. */
-function matches(text: string, parts: readonly string[]): boolean {
+function matches(text: string, parts: ArrayLike<string>): boolean {
   let [at, from] = [0, 0]
   let [star, resume] = [-1, 0]
   while (from < text.length) {
@@ -31,7 +31,8 @@ function matches(text: string, parts: readonly string[]): boolean {
       from = resume
     } else return false
   }
-  return parts.slice(at).every((part) => part === '*')
+  while (parts[at] === '*') at += 1
+  return at === parts.length
 }
 
 function matchesLetter(letter: string, part: string): boolean {
