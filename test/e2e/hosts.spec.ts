@@ -1,5 +1,5 @@
 /** A cluster on a host that was never seen: its key is compared, its password mistyped once, and nothing is left there in the end. */
-import { appendFileSync, existsSync, readFileSync } from 'node:fs'
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Page } from '@playwright/test'
 import { expect, test } from './support'
@@ -7,6 +7,7 @@ import { startSshHost, type SshHost } from './support/ssh-host'
 import { goTo, inBothThemes, sentence } from './support/story'
 
 const PASSWORD = 'correct horse'
+const OTHER_KEY = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'A'.repeat(43)}`
 let host: SshHost
 test.beforeEach(async () => { host = await startSshHost(PASSWORD) })
 test.afterEach(() => host.close())
@@ -66,9 +67,17 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await row.getByRole('button', { name: 'Why?' }).click({ timeout: 30_000 })
   await expect(page.getByText('check the port, and that the SSH server runs')).toBeVisible()
   await inBothThemes(page, `hosts-page-${transport}`)
+  const knownHosts = path.join(path.dirname(host.config), 'known_hosts')
+  const known = readFileSync(knownHosts, 'utf8')
+  writeFileSync(knownHosts, known.replace(/ .*/, ` ${OTHER_KEY}`))
   await host.away(false)
   await page.getByRole('button', { name: 'Try again' }).click()
+  await expect(page.getByText('db1 shows another key than before').first()).toContainText(`${knownHosts}, line 1`)
+  await expect(page.getByRole('button', { name: /trust/i })).toHaveCount(0)
+  writeFileSync(knownHosts, known)
+  await page.getByRole('button', { name: 'Try again' }).click()
   await expect(row).toContainText('Connected', { timeout: 30_000 })
+  await expect(page.getByText('(not post-quantum), cipher')).toBeVisible()
   await page.goBack()
 
   await removeCluster(page)
