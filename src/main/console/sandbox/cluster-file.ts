@@ -93,6 +93,9 @@ export type Placed = Pick<ClusterFileMember, 'nodeId' | 'host'>
 /** Returns the machine on which a member runs. */
 export type HostOf = (member: Placed) => Host
 
+/** Returns each machine of a cluster once. */
+export const hostsOf = ({ nodes }: ClusterFile, hostOf: HostOf): readonly Host[] => [...new Set(nodes.map((each) => hostOf(each)))]
+
 /** Returns the cluster's own folder, on the console's machine. `sandboxes` holds the folders of all clusters. */
 export const homeOf = (sandboxes: string, clusterId: string): Folder => localFolder(path.join(sandboxes, clusterId))
 

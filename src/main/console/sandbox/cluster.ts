@@ -2,23 +2,24 @@
 import { randomUUID } from 'node:crypto'
 import { fail, ok, type Result } from '../../../core/base'
 import type { Control, ProtocolName } from '../../../core/machine'
-import { optionChanges, optionsOf, PROTOCOLS, type ProtocolOptions } from '../../../core/protocols'
+import { optionChanges, PROTOCOLS, type ProtocolOptions } from '../../../core/protocols'
 import { AGENT_LIMITS, type Behaviour, type PeerAddress } from '../../../contract/agent'
 import type { Fault, SandboxState } from '../../../contract/sandbox'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
 import { isOutOfReach, type HostCode } from '../hosts'
 import { Runner } from '../operations'
-import { orAfter } from '../time/or-after'
+import { claimChange } from './claims'
 import { memberFolder, type ClusterFile } from './cluster-file'
-import { CLIENT_KEY_FILE, closeSigningKeys, CREDENTIALS_FILE, makeCredentials, type MemberFolder } from './credentials'
+import { closeSigningKeys, makeCredentials, type MemberFolder } from './credentials'
 import { clearMember } from './clearing'
+import { describeCluster } from './cluster-state'
 import { Controls, type ControlCode } from './controls'
 import { faultsWithout, LIE, lieFaults, NODE_FAULT, nodeFaults, type LieInForce, type LinkFaultInForce } from './faults-in-force'
 import { asAnswered, leadershipOrder } from './leadership'
 import { SANDBOX_LIMITS } from './limits'
 import { namedIn, rulesFor } from './link-rules'
 import { Node, type LifeCode, type NodeActionCode } from './node'
-import { addressOf, nodeStart, timingOf } from './node-start'
+import { addressOf, nodeStart } from './node-start'
 import type { ClusterOptions } from './owner'
 import { NodePoll } from './poll'
 import { Proofs } from './proofs'
@@ -42,20 +43,8 @@ export class Cluster {
   constructor(options: ClusterOptions) {
     this.options = options
     this.remembered = options.file
-    this.operations = new Runner({ folder: options.home, nowMs: options.nowMs, onChange: () => options.onState(options.file.clusterId), claim: (isHeld) => this.claim(isHeld) })
+    this.operations = new Runner({ folder: options.home, nowMs: options.nowMs, onChange: () => options.onState(options.file.clusterId), claim: (isHeld) => claimChange(this, isHeld) })
     for (const node of this.remembered.nodes) this.nodes.set(node.nodeId, this.createNode(node))
-  }
-
-  /** On all hosts. A host that does not answer in time has no say, and one host alone cannot refuse. Returns why the cluster cannot be changed now, or null. */
-  private async claim(isHeld: boolean): Promise<string | null> {
-    if (!isHeld) await this.options.published()
-    const hosts = [...new Set(this.remembered.nodes.map((each) => this.options.hostOf(each)))]
-    const claims = await Promise.all(hosts.map((host) => orAfter(host.claim(this.remembered.clusterId, isHeld), SANDBOX_LIMITS.claimTimeoutMs, true)))
-    if (!isHeld) return null
-    const isRefused = claims.filter((isOurs) => !isOurs).length * 2 >= claims.length
-    if (!isRefused && !(await this.options.follow())) return null
-    void this.claim(false)
-    return isRefused ? 'Another console is changing this cluster.' : 'Another console has changed this cluster meanwhile.'
   }
 
   get file(): ClusterFile {
@@ -81,17 +70,7 @@ export class Cluster {
 
   state(): SandboxState {
     const nodes = [...this.nodes.values()].map(({ node }) => node)
-    const { clusterId, protocol, options, clientKey, proofs = [] } = this.remembered
-    const sshConfig = this.remembered.nodes.find(({ host }) => host?.config !== undefined)?.host?.config
-    return {
-      ...(sshConfig !== undefined && { sshConfig }),
-      clusterId, protocol, phase: this.current, nodes: nodes.map((node) => node.describe()),
-      faults: [...this.faults, ...lieFaults(this.lies), ...(this.current === 'running' ? nodeFaults(nodes) : [])],
-      credentialsFile: this.options.home.path(CREDENTIALS_FILE),
-      options: optionsOf(protocol, options), timing: timingOf(this.remembered), operation: this.operations.operation,
-      ...(proofs.length === 0 ? {} : { proven: proofs.map(({ nodeId }) => nodeId) }),
-      ...(clientKey === undefined ? {} : { clientKeyFile: this.options.home.path(CLIENT_KEY_FILE) }),
-    }
+    return describeCluster(this, nodes, [...this.faults, ...lieFaults(this.lies), ...(this.current === 'running' ? nodeFaults(nodes) : [])])
   }
 
   /** Those whose process runs with other options than these. */

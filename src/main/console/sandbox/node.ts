@@ -1,16 +1,15 @@
 /** One node of a local cluster: its process, what state it is in, and why. */
 import type { Failure, Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
-import type { MemberKind } from '../../../core/machine'
 import { PROTOCOLS, type ProtocolOptions } from '../../../core/protocols'
-import type { AgentFailureCode, Behaviour, ForcedStart, FromAgent, LinkRule, NodeStart, PeerAddress, ToAgent } from '../../../contract/agent'
+import type { AgentFailureCode, ForcedStart, FromAgent, NodeStart, ToAgent } from '../../../contract/agent'
 import { AGENT_LIMITS } from '../../../contract/agent'
 import type { NodeProcessState, SandboxNode } from '../../../contract/sandbox'
 import type { NodeObservation } from '../../../core/observation'
-import type { Log } from '../../../contract/ports'
-import { isOutOfReach, type Agent, type AgentExit, type Host, type HostCode } from '../hosts'
+import { isOutOfReach, type Agent, type AgentExit, type HostCode } from '../hosts'
 import { orAfter } from '../time/or-after'
 import { SANDBOX_LIMITS } from './limits'
+import type { NodeOptions } from './owner'
 
 export type LifeCode = HostCode | 'log-corrupt' | 'wrong-folder'
 export type NodeActionCode = LifeCode | 'wrong-state' | 'unsupported'
@@ -18,31 +17,6 @@ export type NodeActionCode = LifeCode | 'wrong-state' | 'unsupported'
 const LIFE_CODE: Readonly<Record<AgentFailureCode, LifeCode>> = {
   'port-in-use': 'port-in-use', 'no-space': 'no-space', 'wrong-folder': 'wrong-folder', 'log-corrupt': 'log-corrupt',
   'disk-failed': 'start-failed', 'invariant-broken': 'start-failed', 'bad-start': 'start-failed',
-}
-
-export interface NodeOptions {
-  /** What it is started with; asked for at every start. Who and where it is stays the same. */
-  readonly start: () => NodeStart
-  /** Where it runs. */
-  readonly host: Host
-  readonly log: Log
-  readonly nowMs: () => number
-  /** The state, the pid or the reason changed. */
-  readonly onState: () => void
-  /** Every message of its process. */
-  readonly onMessage: (message: FromAgent) => void
-  /** What kind of member it is, as far as is remembered. */
-  readonly member: () => MemberKind
-  /** The rules that hold for it now; asked for at every start. */
-  readonly linkRules: () => readonly LinkRule[]
-  /** What it does to the others, where it may lie; asked for at every start. */
-  readonly behaviour: () => Behaviour
-  /** The others go on without it: it must not start again. */
-  readonly isLost: () => boolean
-  /** Its host ended and is back. Returns whether the node is still wanted there. */
-  readonly mayReturn: () => Promise<boolean>
-  /** Where the members of the cluster are now; asked for at every start. */
-  readonly addresses: () => readonly PeerAddress[]
 }
 
 const stateAfter = ({ code }: Failure<LifeCode>): NodeProcessState => (code === 'log-corrupt' ? 'damaged' : 'failed')

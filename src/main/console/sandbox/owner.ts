@@ -1,10 +1,12 @@
-/** What the domain, and each cluster in it, is given by its owner. */
+/** What the domain, each cluster in it, and each node is given by its owner. */
+import type { Behaviour, FromAgent, LinkRule, NodeStart, PeerAddress } from '../../../contract/agent'
 import type { LoadSample, LoadState } from '../../../contract/load'
 import type { SandboxState } from '../../../contract/sandbox'
 import type { Log } from '../../../contract/ports'
 import type { Result } from '../../../core/base'
+import type { MemberKind } from '../../../core/machine'
 import type { NodeObservation } from '../../../core/observation'
-import type { Folder } from '../hosts'
+import type { Folder, Host } from '../hosts'
 import type { ClusterFile, HostOf } from './cluster-file'
 import type { LifeCode } from './node'
 
@@ -43,4 +45,29 @@ export interface ClusterOptions {
   readonly published: () => Promise<void>
   /** Ports of all local clusters. */
   readonly portsTaken: () => ReadonlySet<number>
+}
+
+export interface NodeOptions {
+  /** What it is started with; asked for at every start. Who and where it is stays the same. */
+  readonly start: () => NodeStart
+  /** Where it runs. */
+  readonly host: Host
+  readonly log: Log
+  readonly nowMs: () => number
+  /** The state, the pid or the reason changed. */
+  readonly onState: () => void
+  /** Every message of its process. */
+  readonly onMessage: (message: FromAgent) => void
+  /** What kind of member it is, as far as is remembered. */
+  readonly member: () => MemberKind
+  /** The rules that hold for it now; asked for at every start. */
+  readonly linkRules: () => readonly LinkRule[]
+  /** What it does to the others, where it may lie; asked for at every start. */
+  readonly behaviour: () => Behaviour
+  /** The others go on without it: it must not start again. */
+  readonly isLost: () => boolean
+  /** Its host ended and is back. Returns whether the node is still wanted there. */
+  readonly mayReturn: () => Promise<boolean>
+  /** Where the members of the cluster are now; asked for at every start. */
+  readonly addresses: () => readonly PeerAddress[]
 }

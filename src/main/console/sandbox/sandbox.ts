@@ -1,5 +1,4 @@
 /** The domain: all local clusters of a data directory. */
-import * as v from 'valibot'
 import { fail, ok, type Result } from '../../../core/base'
 import type { LoadSettings } from '../../../contract/load'
 import type { Operation } from '../../../contract/operations'
@@ -12,21 +11,19 @@ import { Cluster } from './cluster'
 import { homeOf, readClusterFiles, writeClusterFile, type ClusterFile, type FoundClusters } from './cluster-file'
 import { makeFiles, planCluster } from './creating'
 import { Copies, findLeft, keepLeft, movedTo, placesOf, type AttachCode, type LeftCluster } from './copies'
-import { CLIENT_KEY_FILE, CREDENTIALS_FILE, makeLoadCredentials } from './credentials'
+import { loadFor } from './cluster-load'
+import { goOn } from './going-on'
 import { SANDBOX_LIMITS } from './limits'
-import { Load } from './load'
+import type { Load } from './load'
 import type { MemberCode } from './joining'
-import { changeMembers, changeSchema, memberChange, transferLeadership, type TransferCode } from './membership'
+import { changeMembers, transferLeadership, type TransferCode } from './membership'
 import type { LifeCode } from './node'
 import type { Place } from '../hosts'
 import { orAfter } from '../time/or-after'
 import type { SandboxOptions } from './owner'
-import { handToPreferred } from './preferred-leader'
-import { helpRefill } from './refill'
-import { replacement, swapSchema } from './replacement'
 import { recoverCluster, type RecoverCode, type Recovered } from './recovery'
 import { restartTerms, type RestartTermsCode } from './restart-terms'
-import { beginRollout, beginUpgrade, rollout, rolloutSchema, upgrade, upgradeSchema } from './rollout'
+import { beginRollout, beginUpgrade } from './rollout'
 
 type Missing = 'not-a-sandbox'
 
@@ -163,7 +160,7 @@ export class Sandbox {
     const { refusal, operation } = entry.cluster.operations
     if (refusal !== null && operation?.kind === 'options' && operation.steps.every(({ step }) => step === 'waiting')) return fail('start-failed', 'Its options are being changed at this moment.', 'Start it again in a moment.')
     const [remembered, started] = await Promise.all([this.remember(entry, true), entry.cluster.start()])
-    await this.goOn(entry.cluster)
+    await goOn(entry.cluster)
     return started.ok ? remembered : started
   }
 
@@ -295,20 +292,6 @@ export class Sandbox {
     }))
   }
 
-  /** An earlier console may have ended in the middle of something. */
-  private async goOn(cluster: Cluster): Promise<void> {
-    if (cluster.phase !== 'running') return
-    for (const { nodeId, refills } of cluster.file.nodes) if (refills) void helpRefill(cluster, nodeId)
-    void handToPreferred(cluster, () => cluster.operations.operation?.kind !== 'options' || cluster.operations.refusal === null)
-    await cluster.operations.resume((kind, data) => {
-      const [swap, options, upgraded, change] = [v.safeParse(swapSchema, data), v.safeParse(rolloutSchema, data), v.safeParse(upgradeSchema, data), v.safeParse(changeSchema, data)]
-      if (change.success && change.output.kind === kind) return memberChange(cluster, change.output, true)
-      if (kind === 'upgrade' && upgraded.success) return upgrade(cluster, upgraded.output)
-      if (kind === 'replace' && swap.success) return replacement(cluster, swap.output, true)
-      return kind === 'options' && options.success ? rollout(cluster, options.output) : null
-    })
-  }
-
   private portsTaken(): ReadonlySet<number> {
     return new Set([...this.entries.values()].flatMap(({ cluster }) => cluster.members.map((member) => member.port)))
   }
@@ -326,8 +309,8 @@ export class Sandbox {
   }
 
   private adopt(file: ClusterFile, isNew = false): void {
-    const { clusterId, protocol } = file
-    const { directory, hostOf, log, nowMs, onObservation, onState, onLoadState, onLoadSample } = this.options
+    const { clusterId } = file
+    const { directory, hostOf, log, nowMs, onObservation, onState } = this.options
     const home = homeOf(directory, clusterId)
     const cluster: Cluster = new Cluster({
       file, home, hostOf, log, nowMs, onObservation,
@@ -337,15 +320,7 @@ export class Sandbox {
       follow: () => this.follow(entry), published: () => orAfter(entry.writing.then(() => entry.copies.settled()), SANDBOX_LIMITS.claimTimeoutMs, undefined),
       portsTaken: () => this.portsTaken(),
     })
-    // Near the members: other hosts may be out of reach from here.
-    const [{ host: place } = {}] = file.nodes
-    const loadHost = hostOf({ nodeId: 'load', ...(place && { host: place }) })
-    const clients = place === undefined ? home : loadHost.folder(`${clusterId}/load`)
-    const load = new Load({
-      clusterId, protocol, credentialsFile: clients.path(CREDENTIALS_FILE), ...(file.clientKey !== undefined && { clientKeyFile: clients.path(CLIENT_KEY_FILE) }),
-      prepare: () => (place === undefined ? Promise.resolve(ok(null)) : makeLoadCredentials(home, clusterId, clients)),
-      members: () => cluster.members, host: loadHost, log, nowMs, onState: onLoadState, onSample: onLoadSample,
-    })
+    const load = loadFor(cluster, this.options)
     const entry: Entry = { cluster, load, copies: new Copies({ home, hostOf, log }), revision: file.revision ?? 0, isGone: false, lookedAtMs: performance.now(), isNew, following: null, writing: Promise.resolve(ok(null)) }
     this.entries.set(clusterId, entry)
     cluster.observe()
