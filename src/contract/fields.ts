@@ -8,6 +8,10 @@ export const nodeId = v.pipe(v.string(), v.minLength(1), v.maxLength(64))
 /** As the console names the nodes of its own clusters. */
 export const sandboxNodeId = v.pipe(v.string(), v.regex(/^n[1-9]\d{0,3}$/))
 export const clusterName = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(60))
+/** Lower ports need root. */
+export const PORT_MIN = 1_024
+export const PORT_MAX = 65_535
+export const memberPort = v.pipe(v.number(), v.integer(), v.minValue(PORT_MIN), v.maxValue(PORT_MAX))
 export const timeMs = v.pipe(v.number(), v.integer(), v.minValue(0))
 
 export function optionSchema(option: OptionDescription): v.GenericSchema<unknown, OptionValue> {

@@ -6,7 +6,7 @@ import { PROTOCOL_NAMES, PROTOCOLS, type OptionChange, type ProtocolOptions } fr
 import { BEHAVIOURS, type Behaviour, type NodeStart } from './agent'
 import type { ClusterInfo } from './clusters'
 import { call, stream } from './define'
-import { clusterId, clusterName, nodeId, protocolOptions } from './fields'
+import { clusterId, clusterName, memberPort, nodeId, protocolOptions } from './fields'
 import { CANCELLABLE, type Operation } from './operations'
 import { ENTER_CODES, REACH_CODES, REJECTED_CODES } from './reach'
 
@@ -162,6 +162,8 @@ const newClusterSchema = v.pipe(
     name: clusterName, nodes: v.number(), protocol: v.exactOptional(v.picklist(PROTOCOL_NAMES)), options: v.exactOptional(protocolOptions),
     /** The members are dealt out to them in turn. Left out: this machine. */
     hosts: v.exactOptional(v.pipe(v.array(hostSchema), v.minLength(1), v.maxLength(HOSTS_MAX))),
+    /** The port of the first member on each host; further members there get the following ports. Left out: any free ports. */
+    port: v.exactOptional(memberPort),
     ...sshEntries,
   }),
   v.check(({ nodes, protocol }) => PROTOCOLS[protocol ?? 'raft'].sizes.includes(nodes), 'The protocol takes other numbers of nodes.'),

@@ -1,5 +1,6 @@
 /** `quorate cluster`: makes clusters, and tells how they live and end. */
 import { Command, Option } from 'commander'
+import { PORT_MAX, PORT_MIN } from '../../contract/fields'
 import type { ProtocolName } from '../../core/machine'
 import { OPTION_NAMES, PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
 import { EXIT_CODES_HELP } from './exit-codes'
@@ -8,6 +9,7 @@ import { memberCommands } from './member-command'
 import { optionsCommand } from './options-command'
 import { failed, inForm, type Outcome } from './outcome'
 import { flagOf, parseProtocolOptions, type GivenProtocolOptions } from './protocol-options'
+import { parseInteger } from './quantities'
 import { attach, remove, start, status, stop, upgrade, type UpRequest } from './sandbox'
 import { hostOf, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
 
@@ -28,14 +30,16 @@ interface GivenForNew extends Given, GivenProtocolOptions {
   readonly nodes?: string
   readonly name?: string
   readonly hosts?: string
+  readonly port?: string
 }
 
 function upCommand(options: ClusterCommandOptions, finish: Finish): Command {
   const command = new Command('up').alias('create')
-    .description('make a local cluster, or start the one of that name; without a running console one runs here until Ctrl-C')
+    .description('make a cluster, or start the one of that name; for a local cluster a console runs here until Ctrl-C, unless one runs already')
     .argument('[name]', `name of the cluster (default: "${LOCAL_CLUSTER}")`)
     .addOption(new Option('--protocol <protocol>', 'what the nodes agree by').choices(PROTOCOL_NAMES).default('raft'))
     .option('--hosts <list>', 'run it on these hosts of your SSH configuration, where it needs no console; db2=10.0.0.5 names the address that hosts use among themselves')
+    .option('--port <port>', 'the port of the member on each host, also of later members; further members on a host get the following ports (default: any free ports)')
     .addOption(new Option('--nodes <count>', 'how many nodes (default: 3; 4 for pbft)').choices(NODE_COUNTS.map(String)))
     .option('--name <name>', 'the same, by an option')
   for (const name of OPTION_NAMES) command.addOption(flagOf(name))
@@ -52,10 +56,12 @@ async function create(named: string | undefined, given: GivenForNew, options: Cl
   if (!sizes.includes(nodes)) {
     return failed({ code: 'usage', message: `A ${title} cluster cannot have ${String(nodes)} nodes.`, hint: `Give --nodes one of ${sizes.join(', ')}.${hosts === undefined ? '' : ' Hosts may run several of them.'}` })
   }
+  const port = given.port === undefined ? null : parseInteger(given.port, PORT_MIN, PORT_MAX, 'port for a member')
+  if (port?.ok === false) return failed(port.error)
   const runWith = parseProtocolOptions(protocol, given)
   return runWith.ok ? options.up({
     dataDirectory: given.data, name: named ?? given.name ?? LOCAL_CLUSTER, nodes, protocol, ...(given.nodes !== undefined && { mustHave: nodes }),
-    ...(runWith.value !== null && { options: runWith.value }), ...(hosts && { hosts }), ...sshOptions(given),
+    ...(runWith.value !== null && { options: runWith.value }), ...(hosts && { hosts }), ...(port && { port: port.value }), ...sshOptions(given),
   }) : failed(runWith.error)
 }
 
@@ -94,7 +100,7 @@ Examples:
   $ quorate cluster member add --witness --cluster demo
   $ quorate cluster status
   $ quorate cluster fault kill n1
-  $ quorate cluster create west --hosts db1,db2,db3
+  $ quorate cluster create west --hosts db1,db2,db3 --port 7400
   $ quorate cluster attach db1
   $ quorate observe demo
   $ quorate cluster stop demo

@@ -160,7 +160,7 @@ export async function up(connection: Calls, wanted: Wanted): Promise<Outcome> {
     const made = await connection.call('sandbox.create', cluster, { timeoutMs: CREATE_TIMEOUT_MS })
     return made.ok ? describeStarted(connection, made.value) : failed(made.error)
   }
-  if (wanted.hosts !== undefined) return failed({ code: 'name-taken', message: `${name} exists already, and stays where it is.`, hint: 'Start it with `quorate cluster start`, or give the new cluster another name.' })
+  if (wanted.hosts !== undefined || wanted.port !== undefined) return failed({ code: 'name-taken', message: `${name} exists already, and stays where it is.`, hint: 'Start it with `quorate cluster start`, or give the new cluster another name.' })
   const state = await connection.call('sandbox.state', { clusterId: known.id })
   if (state.ok && mustHave !== undefined && state.value.nodes.length !== mustHave) {
     return failed({ code: 'usage', message: `${name} exists already, with ${String(state.value.nodes.length)} nodes.`, hint: 'Give the new cluster another name, or change this one with `quorate cluster member add`.' })

@@ -51,13 +51,13 @@ export async function startTelling(clusterId: string, options: Pick<SandboxHandl
 }
 
 /** Creates it and has it listed; it is not started yet. */
-export async function createSandboxCluster({ name, nodes, protocol = 'raft', options: runWith, hosts, sshConfig, acceptNew = false, allowCommands = false }: NewCluster, options: SandboxHandlersOptions) {
+export async function createSandboxCluster({ name, nodes, protocol = 'raft', options: runWith, hosts, port, sshConfig, acceptNew = false, allowCommands = false }: NewCluster, options: SandboxHandlersOptions) {
   const { sandbox, registry, onEvent, nowMs } = options
   if (registry.nameTaken(name)) return nameTaken(name)
   const found = await Promise.all((hosts ?? []).map((host) => options.hosts.find(host.name, { address: host.address ?? null, config: sshConfig ?? null, acceptNew, allowCommands })))
   const lost = found.find((each) => !each.ok)
   if (lost?.ok === false) return lost
-  const created = await sandbox.create(name, nodes, protocol, runWith, found.flatMap((each) => (each.ok ? [each.value] : [])))
+  const created = await sandbox.create(name, nodes, protocol, runWith, { places: found.flatMap((each) => (each.ok ? [each.value] : [])), port })
   if (!created.ok) return created
   const info = sandboxInfo(created.value)
   const { clusterId } = created.value

@@ -155,7 +155,8 @@ describe.skipIf(!mayHaveHosts())('without any console', () => {
       expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
       return stdout
     }
-    await quorate('cluster', 'create', 'west', '--hosts', HOSTS.join(','), '--ssh-config', hosts.config)
+    const port = String(hosts.port - 10_000)
+    await quorate('cluster', 'create', 'west', '--hosts', HOSTS.join(','), '--port', port, '--ssh-config', hosts.config)
     expect(await quorate('observe', 'west')).toContain('3 of 3 voters agree')
     await quorate('data', 'put', 'greeting', 'hello')
     expect(JSON.parse(await quorate('cluster', 'stop', 'west', '--json'))).toMatchObject({ version: 1, clusters: [{ name: 'west', phase: 'stopped' }] })
@@ -168,7 +169,7 @@ describe.skipIf(!mayHaveHosts())('without any console', () => {
     const replace = ['cluster', 'replace', 'west', 'n2', '--host', 'host4']
     const refused = await run(...replace, '--json', '--data', data)
     expect([refused.code, JSON.parse(refused.stdout)]).toMatchObject([5, { error: { code: 'host-unknown' } }])
-    expect(await quorate(...replace, '--accept-new')).toMatch(/n4 took the place of n2[^]*n4 .*on host4/)
+    expect(await quorate(...replace, '--accept-new')).toMatch(new RegExp(`n4 took the place of n2[^]*n1 .*on host1, port ${port}[^]*n4 .*on host4, port ${port}`))
     expect(existsSync(path.join(hosts.home('host2'), '.quorate'))).toBe(false)
     expect(await run('cluster', 'remove', 'west', '--data', data)).toMatchObject({ code: 2 })
     await quorate('cluster', 'remove', 'west', '--yes')

@@ -6,7 +6,7 @@ import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import { MEMBER_KINDS } from '../../../core/machine'
 import { PROTOCOL_NAMES } from '../../../core/protocols'
-import { clusterId, clusterName, protocolOptions, sandboxNodeId } from '../../../contract/fields'
+import { clusterId, clusterName, memberPort, protocolOptions, sandboxNodeId } from '../../../contract/fields'
 import { localFolder, type Folder, type Host, type HostCode } from '../hosts'
 import type { MemberFolder } from './credentials'
 import { SANDBOX_LIMITS } from './limits'
@@ -39,6 +39,8 @@ const schema = v.object({
   protocol: v.picklist(PROTOCOL_NAMES),
   /** Between two ticks, where its hosts are far apart; left out: the usual time. */
   tickMs: v.exactOptional(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(10_000))),
+  /** The port of the first member on each host, also for members that join later; left out: any free ports. */
+  port: v.exactOptional(memberPort),
   /** What its nodes run with; absent where it was created with none. */
   options: v.exactOptional(protocolOptions),
   /** The members that it was created with: what a log begins with. */

@@ -84,7 +84,7 @@ test('a running console believes a newer copy only if it has the authority\'s ke
 test.each([[0.4, 15], [40, 80], [900, 1_000]])('hosts that are %d ms apart have ticks of %d ms, so that their members wait longer for each other', async (tookMs, tickMs) => {
   for (const name of NAMES) hosts.set(name, madeUpHost(path.join(directory, name), unused, { tryReach: () => Promise.resolve({ why: null, tookMs }) }))
   const sandbox = sandboxIn(path.join(directory, 'console'), hostOf)
-  const created = await sandbox.create('west', 3, 'raft', undefined, NAMES.map(place))
+  const created = await sandbox.create('west', 3, 'raft', undefined, { places: NAMES.map(place) })
   expect(created.ok && sandbox.state(created.value.clusterId)).toMatchObject({ ok: true, value: { timing: { tickMs, electionTicks: 10 } } })
   await sandbox.close()
 })

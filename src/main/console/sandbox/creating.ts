@@ -10,30 +10,37 @@ import { hearEachOther } from './hearing'
 import type { LifeCode } from './node'
 import { tickFor } from './node-start'
 import type { SandboxOptions } from './owner'
+import { choosePort } from './ports'
 
-interface Wanted {
+export interface Placement {
+  /** The members are dealt out to these hosts in turn; none: this machine. */
+  readonly places?: readonly Place[]
+  /** The port of the first member on each host; left out: any free ports. */
+  readonly port?: number | undefined
+}
+
+interface Wanted extends Placement {
   readonly name: string
   readonly count: number
   readonly protocol: ProtocolName
   readonly options: ProtocolOptions | undefined
-  /** The members are dealt out to them in turn; none: this machine. */
-  readonly places: readonly Place[]
 }
 
 /** Changes nothing. */
-export async function planCluster({ name, count, protocol, options, places }: Wanted, { hostOf, nowMs }: SandboxOptions, portsTaken: ReadonlySet<number>): Promise<Result<ClusterFile, LifeCode>> {
+export async function planCluster({ name, count, protocol, options, places = [], port: first }: Wanted, { hostOf, nowMs }: SandboxOptions, clusters: readonly ClusterFile[]): Promise<Result<ClusterFile, LifeCode>> {
   const founders: ClusterFile['founders'] = []
+  const fixed = first === undefined ? {} : { port: first }
   for (let i = 1; i <= count; i += 1) {
     const host = places[(i - 1) % places.length]
     const member = { nodeId: `n${i}`, ...(host && { host }) }
-    const port = await hostOf(member).freePort(new Set([...portsTaken, ...founders.map((each) => each.port)]))
+    const port = await choosePort(member, { ...fixed, nodes: founders }, clusters, hostOf)
     if (!port.ok) return port
     founders.push({ ...member, port: port.value, member: 'voter' })
   }
   const heard = places.length > 1 ? await hearEachOther(founders, hostOf) : ok(0)
   return heard.ok ? ok({
     version: 2, clusterId: `sandbox-${randomUUID().slice(0, 8)}`, name, createdAtMs: nowMs(), running: false, protocol,
-    ...(options === undefined ? {} : { options }), founders, nodes: founders, nextNode: count + 1, ...tickFor(heard.value),
+    ...(options === undefined ? {} : { options }), founders, nodes: founders, nextNode: count + 1, ...fixed, ...tickFor(heard.value),
   }) : heard
 }
 

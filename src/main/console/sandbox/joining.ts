@@ -10,6 +10,7 @@ import { makeMemberCredentials } from './credentials'
 import { hearEachOther } from './hearing'
 import { SANDBOX_LIMITS } from './limits'
 import type { LifeCode } from './node'
+import { choosePort } from './ports'
 
 export type MemberCode = ControlCode | LifeCode | 'protocol-unsupported' | 'wrong-state' | 'too-many' | 'not-caught-up' | 'not-found'
 export type Changed = Result<{ readonly nodeId: string }, MemberCode>
@@ -23,12 +24,13 @@ export async function startJoining(cluster: Cluster, nodeId: string, kind: Membe
   if (file.nodes.length >= SANDBOX_LIMITS.nodesMax) return fail('too-many', `A local cluster has at most ${SANDBOX_LIMITS.nodesMax} nodes.`, 'Remove one first.')
   if (nodeId !== nextNode(cluster)) return fail('wrong-state', `${nodeId} was taken back.`, 'Ask for another node.')
   const { host } = place ?? emptiestPlace(file.nodes)
-  const port = await options.hostOf({ nodeId, ...(host && { host }) }).freePort(options.portsTaken())
+  const port = await choosePort({ nodeId, ...(host && { host }) }, file, options.clusters(), options.hostOf)
   if (!port.ok) return port
   // A voter catches up as a learner first. A witness has nothing to catch up with but terms, and never changes its kind.
   const joining = { nodeId, port: port.value, member: kind === 'witness' ? kind : ('learner' as const), ...(host && { host }) }
   const isNewHost = host !== undefined && !file.nodes.some((each) => options.hostOf(each) === options.hostOf(joining))
-  const heard = isNewHost ? await hearEachOther([joining], options.hostOf, file.nodes.filter((each) => cluster.observation(each.nodeId)?.reachability === 'ok')) : ok(0)
+  // A firewall that lets the fixed port through may block the next one.
+  const heard = isNewHost || file.port !== undefined ? await hearEachOther([joining], options.hostOf, file.nodes.filter((each) => cluster.observation(each.nodeId)?.reachability === 'ok')) : ok(0)
   if (!heard.ok) return heard
   const among = [...file.nodes.map((each) => ({ nodeId: each.nodeId, port: each.port, member: each.member, ...(each.host && { host: each.host }) })), joining]
   const node = cluster.addNode({ ...joining, among }, file.nextNode + 1)

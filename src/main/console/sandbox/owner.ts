@@ -43,8 +43,8 @@ export interface ClusterOptions {
   readonly follow: () => Promise<boolean>
   /** Resolves once the other consoles can see what was changed, or after a while. */
   readonly published: () => Promise<void>
-  /** Ports of all local clusters. */
-  readonly portsTaken: () => ReadonlySet<number>
+  /** Returns all clusters of this console. */
+  readonly clusters: () => readonly ClusterFile[]
 }
 
 export interface NodeOptions {

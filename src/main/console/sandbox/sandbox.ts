@@ -9,7 +9,7 @@ import type { ExpectedMember } from '../../../core/observation'
 import { planOptions, type OptionsCode, type PlanCode } from './change-options'
 import { Cluster } from './cluster'
 import { homeOf, readClusterFiles, writeClusterFile, type ClusterFile, type FoundClusters } from './cluster-file'
-import { makeFiles, planCluster } from './creating'
+import { makeFiles, planCluster, type Placement } from './creating'
 import { Copies, findLeft, keepLeft, movedTo, placesOf, type AttachCode, type LeftCluster } from './copies'
 import { loadFor } from './cluster-load'
 import { goOn } from './going-on'
@@ -67,15 +67,14 @@ export class Sandbox {
     return this.entries.has(clusterId)
   }
 
-  /** @param places the hosts on which the members run, in turn; none: this machine */
-  async create(name: string, count: number, protocol: ProtocolName = 'raft', options?: ProtocolOptions, places: readonly Place[] = []): Promise<Result<ClusterFile, 'too-many' | LifeCode>> {
+  async create(name: string, count: number, protocol: ProtocolName = 'raft', options?: ProtocolOptions, placement: Placement = {}): Promise<Result<ClusterFile, 'too-many' | LifeCode>> {
     if (this.closed) return ending()
     if (this.entries.size + this.creating >= SANDBOX_LIMITS.clustersMax) {
       return fail('too-many', `There are ${SANDBOX_LIMITS.clustersMax} local clusters already.`, 'Delete one that is no longer needed.')
     }
     this.creating += 1
     try {
-      const planned = await planCluster({ name, count, protocol, options, places }, this.options, this.portsTaken())
+      const planned = await planCluster({ name, count, protocol, options, ...placement }, this.options, this.files())
       if (!planned.ok) return planned
       const made = await makeFiles(planned.value, this.options)
       if (made.ok) this.adopt(made.value, true)
@@ -292,8 +291,8 @@ export class Sandbox {
     }))
   }
 
-  private portsTaken(): ReadonlySet<number> {
-    return new Set([...this.entries.values()].flatMap(({ cluster }) => cluster.members.map((member) => member.port)))
+  private files(): readonly ClusterFile[] {
+    return [...this.entries.values()].map(({ cluster }) => cluster.file)
   }
 
   /** On every host, then here. */
@@ -318,7 +317,7 @@ export class Sandbox {
       onNodes: () => this.nodesChanged(clusterId),
       write: () => this.write(entry, () => true),
       follow: () => this.follow(entry), published: () => orAfter(entry.writing.then(() => entry.copies.settled()), SANDBOX_LIMITS.claimTimeoutMs, undefined),
-      portsTaken: () => this.portsTaken(),
+      clusters: () => this.files(),
     })
     const load = loadFor(cluster, this.options)
     const entry: Entry = { cluster, load, copies: new Copies({ home, hostOf, log }), revision: file.revision ?? 0, isGone: false, lookedAtMs: performance.now(), isNew, following: null, writing: Promise.resolve(ok(null)) }

@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest'
+import { fail, ok } from '../../../core/base'
+import { madeUpHost } from './agents.fixture'
+import type { ClusterFile, ClusterFileMember, HostOf } from './cluster-file'
+import { choosePort } from './ports'
+
+const NGINX_PORT = 8_080
+const hostOf: HostOf = ({ host }) => madeUpHost('/nowhere', async () => fail('start-failed', 'Nothing is started here.'), {
+  ...host, portOwner: async () => 'process 12 (nginx)', holdPort: async (port) => (port === NGINX_PORT ? fail('port-in-use', 'listen EADDRINUSE') : ok(null)),
+})
+const on = (name: string, port = 0): ClusterFileMember => ({ nodeId: 'n1', member: 'voter', port, host: { name, address: name, directory: '/clusters' } })
+const east: ClusterFile = { version: 2, clusterId: 'east', name: 'east', createdAtMs: 0, running: false, protocol: 'raft', founders: [], nodes: [on('db1', 7_500), on('db2', 7_400)], nextNode: 3 }
+
+test.each([
+  [7_400, [on('db3', 7_400)], 7_400],
+  [7_400, [on('db1', 7_401), on('db1', 7_400)], 7_402],
+  [7_400, [on('db1', 7_401)], 7_400],
+  [7_500, [], 'Port 7500 on db1 is in use by the cluster east.'],
+  [NGINX_PORT, [], 'Port 8080 on db1 is in use by process 12 (nginx).'],
+  [65_535, [on('db1', 65_535)], 'No port after 65535 is left on db1.'],
+])('a new member of a cluster with port %i, case %#', async (port, nodes, expected) => {
+  const chosen = await choosePort(on('db1'), { port, nodes }, [east], hostOf)
+  expect(chosen.ok ? chosen.value : chosen.error.message).toBe(expected)
+})
