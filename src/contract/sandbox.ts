@@ -10,8 +10,8 @@ import { clusterId, clusterName, memberPort, nodeId, protocolOptions } from './f
 import { CANCELLABLE, type Operation } from './operations'
 import { ENTER_CODES, REACH_CODES, REJECTED_CODES } from './reach'
 
-/** `damaged`: its process refuses to run with the log that it finds. */
-export type NodeProcessState = 'starting' | 'running' | 'paused' | 'stopped' | 'killed' | 'failed' | 'damaged'
+/** `damaged`: its process refuses to run with the log that it finds. `unknown`: it ran on another host, and no longer answers. */
+export type NodeProcessState = 'starting' | 'running' | 'paused' | 'stopped' | 'killed' | 'failed' | 'damaged' | 'unknown'
 
 /** True if the protocol has all of the options that are given. */
 export const areOptionsOf = (protocol: ProtocolName, options: ProtocolOptions): boolean => Object.keys(options).every((name) => name in PROTOCOLS[protocol].options)

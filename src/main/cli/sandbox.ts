@@ -2,9 +2,10 @@
 import type { ClusterInfo } from '../../contract/clusters'
 import type { InputOf } from '../../contract/define'
 import { isUnderWay, type Operation } from '../../contract/operations'
-import { CREATE_TIMEOUT_MS, type Fault, type FaultInForce, type LinkFault, type NewCluster, type sandboxContract, type SandboxState } from '../../contract/sandbox'
+import { CREATE_TIMEOUT_MS, type Fault, type FaultInForce, type LinkFault, type NewCluster, type sandboxContract, type SandboxNode, type SandboxState } from '../../contract/sandbox'
 import type { ProtocolName } from '../../core/machine'
 import { fail, ok, type Result } from '../../core/base'
+import { quorumSizeOf } from '../../core/observe'
 import { PROTOCOLS } from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
 import { reachConsole, type ReachOptions } from './console-here'
@@ -94,11 +95,21 @@ function describeLink(fault: LinkFault): string {
   return `${fault.from} ${fault.bothWays ? '<->' : '->'} ${fault.to} ${effects.join(', ')}`
 }
 
+/** Returns a warning for each host that runs more voters than the cluster can lose. */
+export function crowdedHosts(protocol: ProtocolName, nodes: readonly Pick<SandboxNode, 'member' | 'host'>[]): readonly string[] {
+  const voters = nodes.filter(({ member }) => member !== 'learner')
+  const spare = voters.length - quorumSizeOf(PROTOCOLS[protocol].mayLie ? 'byzantine' : 'majority', voters.length)
+  return [...new Set(voters.flatMap(({ host }) => host ?? []))].flatMap((name) => {
+    const { length } = voters.filter(({ host }) => host === name)
+    return length > Math.max(spare, 1) ? [`Warning: losing ${name} stops writes: it runs ${String(length)} of ${String(voters.length)} voters.`] : []
+  })
+}
+
 function describeState(info: ClusterInfo, state: SandboxState): string {
   const rows = state.nodes.map((node) => [`  ${node.nodeId}`, node.member === 'voter' ? '' : node.member, node.state, node.pid === null ? '' : `pid ${String(node.pid)}`,
     node.host === undefined ? `port ${String(node.port)}` : `on ${node.host}, port ${String(node.port)}`, node.reason ?? ''])
   const faults = state.faults.map((fault) => `  ${fault.id}: ${describeFault(fault)}`)
-  return [`${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}): ${state.phase}`, columns(rows), ...(faults.length === 0 ? [] : ['Faults in force', ...faults])].join('\n')
+  return [`${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}): ${state.phase}`, columns(rows), ...crowdedHosts(state.protocol, state.nodes), ...(faults.length === 0 ? [] : ['Faults in force', ...faults])].join('\n')
 }
 
 export async function status(dataDirectory: string, name: string | undefined, ssh: GivenSshOptions): Promise<Outcome> {

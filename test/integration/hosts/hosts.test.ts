@@ -64,6 +64,7 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
     await untilState(client, clusterId, 'quorate')
     hosts.act('stop', 'host2')
     await untilState(client, clusterId, 'at-risk', 30_000)
+    await until('its member no longer to count as running', 10_000, async () => (await stateOf(client, clusterId)).nodes[1]?.state === 'unknown')
     hosts.act('start', 'host2')
     await untilState(client, clusterId, 'quorate', 40_000)
     expect(JSON.stringify(await eventsOf(client, { clusterId, nodeIds: ['n2'] }))).toContain('host2')

@@ -1,10 +1,17 @@
 /** A cluster as the window and the command line are told of it. */
+import type { NodeObservation } from '../../../core/observation'
 import { optionsOf } from '../../../core/protocols'
-import type { FaultInForce, SandboxState } from '../../../contract/sandbox'
+import type { FaultInForce, SandboxNode, SandboxState } from '../../../contract/sandbox'
 import type { Cluster } from './cluster'
 import { CLIENT_KEY_FILE, CREDENTIALS_FILE } from './credentials'
 import type { Node } from './node'
 import { timingOf } from './node-start'
+
+export const isSilent = (observation: NodeObservation | undefined): boolean => observation?.reachability === 'timeout'
+
+/** A host that dies does not report that its processes have ended: only an answer shows that a member there still runs. */
+const asHeard = (node: SandboxNode, last: NodeObservation | undefined): SandboxNode =>
+  (node.host !== undefined && node.state === 'running' && isSilent(last) ? { ...node, state: 'unknown', reason: `It does not answer. ${node.host} may be down or out of reach.` } : node)
 
 export function describeCluster(cluster: Cluster, nodes: readonly Node[], faults: readonly FaultInForce[]): SandboxState {
   const { file, phase, options: { home } } = cluster
@@ -12,7 +19,7 @@ export function describeCluster(cluster: Cluster, nodes: readonly Node[], faults
   const sshConfig = file.nodes.find(({ host }) => host?.config !== undefined)?.host?.config
   return {
     ...(sshConfig !== undefined && { sshConfig }),
-    clusterId, protocol, phase, nodes: nodes.map((node) => node.describe()), faults,
+    clusterId, protocol, phase, nodes: nodes.map((node) => asHeard(node.describe(), cluster.observation(node.nodeId))), faults,
     credentialsFile: home.path(CREDENTIALS_FILE),
     options: optionsOf(protocol, options), timing: timingOf(file), operation: cluster.operations.operation,
     ...(proofs.length === 0 ? {} : { proven: proofs.map(({ nodeId }) => nodeId) }),

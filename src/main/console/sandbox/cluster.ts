@@ -12,7 +12,7 @@ import { claimChange } from './claims'
 import { memberFolder, type ClusterFile } from './cluster-file'
 import { closeSigningKeys, makeCredentials, type MemberFolder } from './credentials'
 import { clearMember } from './clearing'
-import { describeCluster } from './cluster-state'
+import { describeCluster, isSilent } from './cluster-state'
 import { Controls, type ControlCode } from './controls'
 import { faultsWithout, LIE, lieFaults, NODE_FAULT, nodeFaults, type LieInForce, type LinkFaultInForce } from './faults-in-force'
 import { asAnswered, leadershipOrder } from './leadership'
@@ -348,7 +348,9 @@ export class Cluster {
   private observed(said: NodeObservation): void {
     if (!this.nodes.has(said.nodeId)) return
     const observation = said.alarms.length === 0 ? said : { ...said, alarms: this.proofs.judged(said) }
+    const wasSilent = isSilent(this.latest.get(said.nodeId))
     this.latest.set(observation.nodeId, observation)
+    if (wasSilent !== isSilent(said)) this.options.onState(this.remembered.clusterId)
     this.options.onObservation(observation)
     this.rememberAnswers()
   }

@@ -10,6 +10,7 @@ export const isHarsh = (action: NodeAction): boolean => action === 'kill' || act
 /** What can be done to a process in its state, the gentle first. */
 export function actionsFor(state: NodeProcessState): readonly NodeAction[] {
   switch (state) {
+    case 'unknown':
     case 'running': return ['pause', 'restart', 'stop', 'kill']
     case 'paused': return ['resume', 'kill']
     case 'starting': return ['stop', 'kill']

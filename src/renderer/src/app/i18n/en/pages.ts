@@ -119,7 +119,7 @@ export default {
     tools: { aim: 'Choose', cutOne: 'Cut one way', cutBoth: 'Cut', partition: 'Partition' },
     toolHints: { aim: 'Press a link to set it up in the form.', cutOne: 'Press the half of a link that shall fall silent.', cutBoth: 'Press a link to cut it in both directions.', partition: 'Draw a line: members on its two sides stop hearing each other.' },
     phases: { stopped: 'Stopped', starting: 'Starting', running: 'Running', stopping: 'Stopping' },
-    states: { starting: 'starting', running: 'running', paused: 'paused', stopped: 'stopped', killed: 'killed', failed: 'failed', damaged: 'damaged' },
+    states: { starting: 'starting', running: 'running', paused: 'paused', stopped: 'stopped', killed: 'killed', failed: 'failed', damaged: 'damaged', unknown: 'unknown' },
     nodes: { lies: 'lies', heading: 'Processes', caption: 'Processes of the cluster', node: 'Node', state: 'State', pid: 'PID', port: 'Port', restarts: 'Restarts', actions: 'Actions' },
     life: {
       label: 'The cluster', outdated: '{names}: started by another version of Quorate. Upgrading restarts them one at a time, the leader last.', upgrade: 'Upgrade', upgradeFailed: 'The members were not upgraded', start: 'Start the cluster', stop: 'Stop the cluster', delete: 'Delete…', deleteConfirm: 'Delete', deleteTitle: 'Delete {name}', deleteText: 'Its processes are stopped; its data and its history are removed for good.', deleted: '{name} was deleted',

@@ -122,7 +122,7 @@ export default {
     tools: { aim: '选择', cutOne: '单向切断', cutBoth: '切断', partition: '分区' },
     toolHints: { aim: '点击一条链路，在右侧设置。', cutOne: '点击要静默的那一半链路。', cutBoth: '点击链路以切断双向通信。', partition: '画一条线：两侧的成员将互相听不到。' },
     phases: { stopped: '已停止', starting: '启动中', running: '运行中', stopping: '停止中' },
-    states: { starting: '启动中', running: '运行中', paused: '已暂停', stopped: '已停止', killed: '已强制终止', failed: '已失败', damaged: '已损坏' },
+    states: { starting: '启动中', running: '运行中', paused: '已暂停', stopped: '已停止', killed: '已强制终止', failed: '已失败', damaged: '已损坏', unknown: '未知' },
     nodes: { lies: '说谎', heading: '进程', caption: '集群的进程', node: '节点', state: '状态', pid: '进程号', port: '端口', restarts: '重启次数', actions: '操作' },
     life: {
       label: '集群', outdated: '{names}：由另一版本的 Quorate 启动。升级会逐个重启它们，领导者最后。', upgrade: '升级', upgradeFailed: '成员未能升级', start: '启动集群', stop: '停止集群', delete: '删除…', deleteConfirm: '删除', deleteTitle: '删除 {name}', deleteText: '将停止其进程，并永久删除其数据与历史记录。', deleted: '{name} 已删除',
