@@ -75,9 +75,14 @@ export async function createSandboxCluster({ name, nodes, protocol = 'raft', opt
 /** Takes up a cluster that another console made, and has it listed. */
 async function attachCluster({ host, name, sshConfig, acceptNew = false, allowCommands = false }: InputOf<(typeof sandboxContract)['sandbox.attach']>, options: SandboxHandlersOptions) {
   const { sandbox, registry, onEvent, nowMs } = options
-  const place = await options.hosts.find(host, { address: null, config: sshConfig ?? null, acceptNew, allowCommands })
+  const find = (each: string) => options.hosts.find(each, { address: null, config: sshConfig ?? null, acceptNew, allowCommands })
+  const place = await find(host)
   if (!place.ok) return place
-  const attached = await sandbox.attach(place.value, name ?? null)
+  const attached = await sandbox.attach(place.value, name ?? null, async (other, read) => {
+    // What somebody allows beforehand holds for each host of the cluster.
+    if (acceptNew || allowCommands) await find(other.name)
+    return read()
+  })
   if (!attached.ok) return attached
   const made = sandboxInfo(attached.value)
   // Two consoles may each have a cluster of this name.

@@ -108,7 +108,10 @@ it.skipIf(!mayHaveHosts())('a console that was never here takes up a cluster who
   const agents = () => hosts.processes('host2').filter((each) => each.endsWith('agent.js'))
   const before = agents()
   hosts.act('stop', 'host1')
-  expect(await run('cluster', 'attach', 'host2', '--ssh-config', hosts.config, '--data', data)).toMatchObject({ stdout: expect.stringContaining('west') as string })
+  // The new console knows the keys of the jump host and of host1 only.
+  const known = path.join(hosts.folder, 'known_hosts')
+  writeFileSync(known, `${readFileSync(known, 'utf8').split('\n').slice(0, 2).join('\n')}\n`)
+  expect(await run('cluster', 'attach', 'host2', '--accept-new', '--ssh-config', hosts.config, '--data', data)).toMatchObject({ stdout: expect.stringContaining('west') as string })
   expect(agents()).toEqual(before)
   hosts.act('start', 'host1')
   expect(await run('data', 'get', 'greeting', '--data', data)).toMatchObject({ code: 0, stdout: 'hello\n' })

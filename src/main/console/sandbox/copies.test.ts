@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
@@ -48,6 +48,23 @@ test('two of three hosts give back all that a console needs, from whichever is n
   lose('a')
   expect(await findLeft(place('c'), null, hostOf)).toMatchObject({ ok: false, error: { code: 'too-few-hosts', message: expect.stringContaining('a does not answer') as string } })
   expect(readFileSync(copyOn('c'), 'utf8')).not.toContain('authority')
+})
+
+test('a single host gives the cluster back, until the cluster has grown', async () => {
+  await leave(clusterOn(['a', 'a', 'a']))
+  expect(await findLeft(place('a'), null, hostOf)).toMatchObject({ ok: true, value: { secrets: { [AUTHORITY_FILE]: 'the authority' } } })
+  await leave(clusterOn(['a', 'a', 'a', 'b']))
+  lose('b')
+  expect(await findLeft(place('a'), null, hostOf)).toMatchObject({ ok: false, error: { code: 'too-few-hosts' } })
+})
+
+test('a single host gets no key to members elsewhere, and cannot send a console to another host', async () => {
+  const file = clusterOn(['a'])
+  await leave({ ...file, nodes: [...file.nodes, { nodeId: 'n2', port: 4_001, member: 'voter' }] })
+  expect(await findLeft(place('a'), null, hostOf)).toMatchObject({ ok: false, error: { code: 'not-found' } })
+  await leave(file)
+  renameSync(path.join(directory, 'a'), path.join(directory, 'b'))
+  expect(await findLeft(place('b'), null, hostOf)).toMatchObject({ ok: false, error: { code: 'too-few-hosts' } })
 })
 
 test('a host that changed its part, or left a newer cluster of its own making, is passed over', async () => {

@@ -1,6 +1,7 @@
 /**
  * What another console needs to take a cluster up lies on the cluster's hosts: its file and the secrets of its own folder, sealed, and on each host one
  * part of the key. Most of the hosts together can open it, and no single one can: somebody who breaks into one host cannot speak for another member.
+ * A host that runs all members has the whole key: there is no other member to speak for (ADR 20).
  */
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto'
 import { combine, split } from 'shamir-secret-sharing'
@@ -20,7 +21,7 @@ const [CIPHER, KEY_BYTES, NONCE_BYTES, TAG_BYTES] = ['aes-256-gcm', 32, 12, 16] 
 const copySchema = v.object({
   version: v.literal(1), clusterId, name: clusterName, revision: v.pipe(v.number(), v.integer(), v.minValue(0)),
   /** Without the path of an SSH configuration: the console that reads the copy uses its own. */
-  hosts: v.pipe(v.array(v.omit(placeSchema, ['config'])), v.minLength(2), v.maxLength(HOSTS_MAX)),
+  hosts: v.pipe(v.array(v.omit(placeSchema, ['config'])), v.minLength(1), v.maxLength(HOSTS_MAX)),
   part: v.pipe(v.string(), v.maxLength(256)),
   /** The same on every host, and another one after each change. */
   sealed: v.pipe(v.string(), v.maxLength(1024 * 1024)),
@@ -41,14 +42,17 @@ export const placesOf = ({ nodes }: ClusterFile): readonly Place[] => [...new Ma
 const hostAt = (hostOf: HostOf, host: Place): Host => hostOf({ nodeId: '', host })
 const most = (hosts: number): number => Math.floor(hosts / 2) + 1
 
-/** Returns the copy for each host. A cluster on a single host has none: that host would have the whole key, even after the cluster has grown. */
+/** A single host gets the whole key, so no member may run on the console's machine. */
+const mayHaveCopies = (file: ClusterFile): boolean => placesOf(file).length > 1 || file.nodes.every(({ host }) => host !== undefined)
+
+/** Returns the copy for each host. */
 async function copiesOf(home: Folder, file: ClusterFile): Promise<readonly { readonly place: Place; readonly copy: Copy }[]> {
   const places = placesOf(file)
   const authority = await home.readPrivate(AUTHORITY_FILE)
-  if (places.length < 2 || authority === null) return []
+  if (!mayHaveCopies(file) || authority === null) return []
   const clientKey = await home.readPrivate(CLIENT_KEY_FILE)
   const key = new Uint8Array(randomBytes(KEY_BYTES))
-  const parts = await split(key, places.length, most(places.length))
+  const parts = places.length === 1 ? [key] : await split(key, places.length, most(places.length))
   const sealed = seal(key, JSON.stringify({ file, secrets: { [AUTHORITY_FILE]: authority, ...(clientKey !== null && { [CLIENT_KEY_FILE]: clientKey }) } }))
   const hosts = places.map(({ name, address, directory }) => ({ name, address, directory }))
   return places.map((place, i) => ({ place, copy: { version: 1, clusterId: file.clusterId, name: file.name, revision: file.revision ?? 0, hosts, part: Buffer.from(parts[i] ?? []).toString('base64'), sealed } }))
@@ -109,7 +113,7 @@ export class Copies {
     const isNewer = ({ revision = 0 }: { readonly revision?: number }): boolean => revision > (file.revision ?? 0)
     for (const { place, copies } of answered) {
       if (!copies.some(isNewer)) continue
-      const found = await findLeft(place, file.clusterId, hostOf, (copies) => orAfter<Found | null>(copies, SANDBOX_LIMITS.claimTimeoutMs, null))
+      const found = await findLeft(place, file.clusterId, hostOf, (_place, read) => orAfter<Found | null>(read(), SANDBOX_LIMITS.claimTimeoutMs, null))
       // A host can leave there what it likes. Only a console has the authority's key.
       if (found.ok && isNewer(found.value.file) && found.value.secrets[AUTHORITY_FILE] === (await home.readPrivate(AUTHORITY_FILE))) return found.value
     }
@@ -155,19 +159,24 @@ function mostOf<Value>(answers: readonly Promise<Value | null>[]): Promise<reado
 
 type Found = Result<{ readonly isThere: boolean; readonly copies: readonly Copy[] }, HostCode>
 
-/** `name` null: the only cluster on the host. `wait` may give up on a host. */
-export async function findLeft(place: Place, name: string | null, hostOf: HostOf, wait: (found: Promise<Found>) => Promise<Found | null> = (found) => found): Promise<Result<LeftCluster, AttachCode>> {
+/** Reads the copies on a further host; may prepare the way there, or give up and return null. */
+export type Visit = (place: Place, read: () => Promise<Found>) => Promise<Found | null>
+
+/** `name` null: the only cluster on the host. */
+export async function findLeft(place: Place, name: string | null, hostOf: HostOf, visit: Visit = (_place, read) => read()): Promise<Result<LeftCluster, AttachCode>> {
   const there = await copiesOn(hostAt(hostOf, place))
   if (!there.ok) return there
   const names = there.value.copies.map((copy) => copy.name).join(', ')
   const [chosen, another] = there.value.copies.filter((copy) => name === null || copy.name === name || copy.clusterId === name)
-  if (chosen === undefined) return fail('not-found', `On ${place.name} there is no cluster${name === null ? '' : ` called ${name}`} to take up.`, names === '' ? 'Name a host on which one of its members runs. A cluster on a single host stays with the console that made it.' : `There are: ${names}.`)
+  if (chosen === undefined) return fail('not-found', `On ${place.name} there is no cluster${name === null ? '' : ` called ${name}`} to take up.`, names === '' ? 'Name a host on which one of its members runs.' : `There are: ${names}.`)
   if (another !== undefined) return fail('name-needed', `There are several clusters on ${place.name}: ${names}.`, 'Name the one that is meant.')
-  const parts = [chosen.part]
+  // A host alone must not send the console to another host.
+  const parts = chosen.hosts.length > 1 || chosen.hosts[0]?.name === place.name ? [chosen.part] : []
   const missing: string[] = []
   const config = place.config === undefined ? {} : { config: place.config }
   await Promise.all(chosen.hosts.filter((host) => host.name !== place.name).map(async (host) => {
-    const copies = await wait(copiesOn(hostAt(hostOf, { ...host, ...config }), chosen.clusterId))
+    const other = { ...host, ...config }
+    const copies = await visit(other, () => copiesOn(hostAt(hostOf, other), chosen.clusterId))
     // Only what the first host has as well counts: no other one can put a cluster of its own in the place of this one.
     const same = copies?.ok ? copies.value.copies.find(({ sealed }) => sealed === chosen.sealed) : undefined
     if (same === undefined) missing.push(copies === null ? `${host.name} did not answer in time` : copies.ok ? `${host.name} has another copy` : copies.error.message)
@@ -206,13 +215,13 @@ function parseCopy(text: string | null): Copy | null {
 async function open({ hosts, sealed, clusterId: id }: Copy, parts: readonly string[]): Promise<LeftCluster | null> {
   const needed = most(hosts.length)
   for (const some of choices(parts.map((part) => Buffer.from(part, 'base64')), needed)) {
-    const key = await combine(some.map((part) => new Uint8Array(part))).catch(() => undefined)
+    const key = needed === 1 ? some[0] : await combine(some.map((part) => new Uint8Array(part))).catch(() => undefined)
     const text = key?.length === KEY_BYTES ? unseal(key, sealed) : null
     if (text === null) continue
-    const { file, secrets } = parseJson(text) as { file: unknown; secrets: unknown }
+    const { file, secrets } = (parseJson(text) ?? {}) as { file: unknown; secrets: unknown }
     const [found, known] = [parseClusterFile(file), v.safeParse(secretsSchema, secrets)]
     // The console goes only to hosts that were asked.
-    const isWhole = found?.clusterId === id && placesOf(found).every((place) => hosts.some(({ name }) => name === place.name))
+    const isWhole = found?.clusterId === id && mayHaveCopies(found) && placesOf(found).every((place) => hosts.some(({ name }) => name === place.name))
     return isWhole && known.success ? { file: found, secrets: known.output } : null
   }
   return null

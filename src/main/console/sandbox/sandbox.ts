@@ -10,7 +10,7 @@ import { planOptions, type OptionsCode, type PlanCode } from './change-options'
 import { Cluster } from './cluster'
 import { homeOf, readClusterFiles, writeClusterFile, type ClusterFile, type FoundClusters } from './cluster-file'
 import { makeFiles, planCluster, type Placement } from './creating'
-import { Copies, findLeft, keepLeft, movedTo, placesOf, type AttachCode, type LeftCluster } from './copies'
+import { Copies, findLeft, keepLeft, movedTo, placesOf, type AttachCode, type LeftCluster, type Visit } from './copies'
 import { loadFor } from './cluster-load'
 import { goOn } from './going-on'
 import { SANDBOX_LIMITS } from './limits'
@@ -86,8 +86,8 @@ export class Sandbox {
   }
 
   /** Takes up what another console left on the cluster's hosts. `name` null: the only cluster on the host that is named. */
-  async attach(place: Place, name: string | null): Promise<Result<ClusterFile, AttachCode | 'name-taken'>> {
-    const found = await findLeft(place, name, this.options.hostOf)
+  async attach(place: Place, name: string | null, visit?: Visit): Promise<Result<ClusterFile, AttachCode | 'name-taken'>> {
+    const found = await findLeft(place, name, this.options.hostOf, visit)
     if (!found.ok) return found
     const { clusterId, name: called } = found.value.file
     if (this.entries.has(clusterId)) return fail('name-taken', `${called} is at this console already.`)
