@@ -65,8 +65,8 @@ export const keeperContract = {
   'port.try': call<{ readonly why: string | null; readonly tookMs: number }>()(v.object({ address: v.pipe(v.string(), v.maxLength(255)), port }), []),
   'port.hold': call<null>()(v.object({ address: v.pipe(v.string(), v.maxLength(255)), port, isHeld: v.boolean() }), HOST_ERRORS),
   'port.owner': call<string | null>()(v.object({ port }), []),
-  /** Starts an agent, or takes up the one that runs under this name. `program` names the version to start; left out: the keeper's own. */
-  'agent.start': call<StartedAgent>()(v.object({ name: folder, program: v.exactOptional(program) }), HOST_ERRORS),
+  /** Starts an agent, or takes up the one that runs under this name. `program` names the version to start; left out: the keeper's own. `onlyLooks`: starts and resumes nothing. */
+  'agent.start': call<StartedAgent>()(v.object({ name: folder, program: v.exactOptional(program), onlyLooks: v.exactOptional(v.boolean()) }), HOST_ERRORS),
   /** `message` is one of contract/agent.ts. Answers with what the agent replies, or at once where no reply belongs to it. */
   'agent.tell': call<unknown>()(v.object({ ...agent, message: v.unknown() }), ['wrong-state']),
   /** What a member said in the last hour: the oldest page with something newer than `afterMs`. */

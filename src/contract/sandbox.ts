@@ -43,7 +43,7 @@ export interface SandboxNode {
   readonly pid: number | null
   /** The host on which it runs, as SSH knows it; left out: the console's own machine. */
   readonly host?: string
-  /** Its process runs another version of the program than this console brings: an upgrade restarts it. */
+  /** Its process runs an older version of the program than this console brings: an upgrade restarts it. */
   readonly isOutdated?: true
   /** Where it listens. */
   readonly address: string
@@ -231,7 +231,7 @@ export const sandboxContract = {
    * does whatever is started later. A new node that still catches up is taken back.
    */
   'sandbox.cancel': call<null>()(v.object({ clusterId, kind: v.picklist(CANCELLABLE) }), ['wrong-state', 'not-a-sandbox']),
-  /** Restarts, one at a time, the members whose program is another version than this console brings. Answers once that has begun. */
+  /** Restarts, one at a time, the members whose program is older than this console's; refuses if one is newer. Answers once that has begun. */
   'sandbox.upgrade': call<null>()(v.object({ clusterId }), [...OPTIONS_REFUSALS, ...LIFE_ERRORS]),
   'sandbox.addFault': call<{ readonly faultId: string }>()(v.object({ clusterId, fault: faultSchema }), ['not-a-sandbox', 'too-many']),
   /** Undoes one fault: a link is restored, a killed or stopped node is started, a paused one resumed. */

@@ -23,6 +23,7 @@ export interface HereOptions {
   readonly dataDirectory: string
   /** Clusters of this machine stay as they are: they would end with the command. */
   readonly onlyHosts: boolean
+  readonly onlyLooks?: boolean
   readonly log: Log
   readonly notify: (notification: Notification) => void
 }
@@ -59,6 +60,8 @@ const QUIET: Log = { info: () => undefined, warn: () => undefined, error: () => 
 export interface ReachOptions {
   /** There may be no cluster on other hosts yet. */
   readonly isNeeded?: boolean
+  /** The command changes no process: a console that runs only for it starts no member. */
+  readonly onlyLooks?: boolean
   /** Comes before anything else: without it the hosts may be out of reach. */
   readonly first?: (client: ConsoleClient) => Promise<Result<unknown>>
 }
@@ -67,13 +70,13 @@ export interface ReachOptions {
  * The console that runs on a data directory. Clusters on other hosts need none: for them one runs here until the command is done. Null: none runs, and
  * none is needed.
  */
-export async function reachConsole(dataDirectory: string, { isNeeded = false, first = () => Promise.resolve(ok()) }: ReachOptions = {}): Promise<Result<Reached> | null> {
+export async function reachConsole(dataDirectory: string, { isNeeded = false, onlyLooks = false, first = () => Promise.resolve(ok()) }: ReachOptions = {}): Promise<Result<Reached> | null> {
   const running = await connectToConsole(dataDirectory)
   if (running !== null) return prepared(attended({ client: running, release: () => Promise.resolve(running.close()) }), first)
   const { files } = await readClusterFiles(path.join(dataDirectory, 'sandboxes'))
   const elsewhere = files.filter(({ nodes }) => nodes.some(({ host }) => host !== undefined))
   if (elsewhere.length === 0 && !isNeeded) return null
-  const opened = await openHere({ dataDirectory, onlyHosts: true, log: QUIET, notify: () => undefined })
+  const opened = await openHere({ dataDirectory, onlyHosts: true, onlyLooks, log: QUIET, notify: () => undefined })
   if (!opened.ok) return opened
   const reached = await prepared(opened.value, first)
   if (reached.ok) for (const { clusterId } of elsewhere.filter(({ running: ran }) => ran)) await settled(reached.value.client, clusterId)

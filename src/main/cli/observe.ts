@@ -75,7 +75,7 @@ export const noConsole = (dataDirectory: string): Failure => ({
 })
 
 async function observeNamed(name: string, dataDirectory: string): Promise<Result<Observed>> {
-  const reached = await reachConsole(dataDirectory)
+  const reached = await reachConsole(dataDirectory, { onlyLooks: true })
   if (reached === null) return { ok: false, error: noConsole(dataDirectory) }
   if (!reached.ok) return reached
   const { client: connection, release } = reached.value

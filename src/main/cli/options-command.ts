@@ -58,7 +58,7 @@ async function options(name: string | undefined, { data, set, dryRun, continue: 
     }
     if (set === undefined && goesOn !== true) return described(connection, info)
     return dryRun === true ? planned(connection, info, parsed.value) : changed(connection, info, parsed.value)
-  })
+  }, { onlyLooks: cancel !== true && (dryRun === true || (set === undefined && goesOn !== true)) })
 }
 
 function valueOf(chosen: ProtocolOptions, name: OptionName): string {

@@ -50,13 +50,13 @@ async function choose(connection: ConsoleClient, name: string | undefined): Prom
     names === '' ? 'There is none at all.' : `There are: ${names}.`) : ok(found)
 }
 
-/** @param ssh how its hosts are reached, if somebody says so */
+/** The last argument says how its hosts are reached, if somebody says so. */
 export async function onCluster(dataDirectory: string, name: string | undefined,
-  work: (connection: ConsoleClient, cluster: ClusterInfo) => Promise<Outcome>, ssh: GivenSshOptions = {}): Promise<Outcome> {
+  work: (connection: ConsoleClient, cluster: ClusterInfo) => Promise<Outcome>, { onlyLooks = false, ...ssh }: GivenSshOptions & Pick<ReachOptions, 'onlyLooks'> = {}): Promise<Outcome> {
   return withConsole(dataDirectory, async (connection) => {
     const chosen = await choose(connection, name)
     return chosen.ok ? work(connection, chosen.value) : failed(chosen.error)
-  }, reachedBy(name, ssh))
+  }, { ...reachedBy(name, ssh), onlyLooks })
 }
 
 /** Hosts are met with what somebody allows before anything else happens. */
@@ -125,7 +125,7 @@ export async function status(dataDirectory: string, name: string | undefined, ss
       told.push({ info, state: state.value })
     }
     return described(told)
-  }, reachedBy(name, ssh))
+  }, { ...reachedBy(name, ssh), onlyLooks: true })
 }
 
 interface Told {

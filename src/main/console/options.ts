@@ -30,6 +30,8 @@ export interface ConsoleOptions {
   readonly firstCluster: boolean
   /** Clusters of this machine that ran are not started again, only those on other hosts taken up. */
   readonly onlyHosts?: boolean
+  /** Clusters on other hosts are observed as they are: members that are down stay down. */
+  readonly onlyLooks?: boolean
   readonly log: Log
   /** Console clock, milliseconds since 1970. */
   readonly nowMs: () => number

@@ -120,7 +120,7 @@ export class ConsoleService {
     this.hosts = new Hosts({
       local: localHost({ directory: directory.file('sandboxes'), fork: options.forkAgent, parse: parseFromAgent, log }),
       network: (config, { acceptNew, allowCommands }) => openNetwork({ config, questions: allowCommands ? this.desk.allowing : this.desk.questions, acceptNew, tell: this.ways.tell }),
-      programs: options.programs, log, tell: this.ways.tell,
+      programs: options.programs, version: options.version, log, tell: this.ways.tell,
     })
     this.sandbox = this.openSandbox()
     this.engines = this.openEngines()
@@ -291,7 +291,7 @@ export class ConsoleService {
 
   private async resumeSandboxes(ran: readonly string[]): Promise<void> {
     const options = this.sandboxOptions()
-    const start = (clusterId: string): Promise<void> => startTelling(clusterId, options)
+    const start = (clusterId: string): Promise<unknown> => (this.options.onlyLooks === true ? this.sandbox.look(clusterId) : startTelling(clusterId, options))
     if (this.fresh && this.options.firstCluster && this.registry.list().length === 0) {
       const created = await createSandboxCluster(FIRST_CLUSTER, options)
       if (created.ok) await start(created.value.id)

@@ -56,9 +56,10 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
     await until('nothing to be left on the hosts', 5_000, () => agents().length === 0 && HOSTS.every((name) => !existsSync(path.join(hosts.home(name), '.quorate'))))
   })
 
-  it('a host that is started anew comes back with its member; a console that runs knows why it was away', async () => {
+  it('a host that is started anew comes back with its member; a console knows why it was away, also one that comes later', async () => {
     const hosts = startHosts(3, 1)
-    const serve = await startServe(['--data', temporaryFolder(), '--no-sandbox-cluster'])
+    const data = temporaryFolder()
+    const serve = await startServe(['--data', data, '--no-sandbox-cluster'])
     const client = clientOf(serve.url)
     const { id: clusterId } = value(await client.call('sandbox.create', { name: 'west', nodes: 3, hosts: HOSTS.map((name) => ({ name })), sshConfig: hosts.config }))
     await untilState(client, clusterId, 'quorate')
@@ -68,7 +69,18 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
     hosts.act('start', 'host2')
     await untilState(client, clusterId, 'quorate', 40_000)
     expect(JSON.stringify(await eventsOf(client, { clusterId, nodeIds: ['n2'] }))).toContain('host2')
-    value(await client.call('sandbox.delete', { clusterId, name: 'west' }))
+
+    serve.process.kill('SIGKILL')
+    await serve.exit
+    hosts.reboot('host3')
+    // Looking tells why, and starts nothing.
+    expect((await run('observe', 'west', '--data', data)).stdout).toContain('host3 was restarted.')
+    expect(hosts.processes('host3').filter((each) => each.endsWith('agent.js'))).toEqual([])
+    const fromMs = Date.now()
+    const { client: later } = await startConsole(data)
+    await untilState(later, clusterId, 'quorate')
+    expect(JSON.stringify(await eventsOf(later, { clusterId, fromMs, nodeIds: ['n3'] }))).toContain('host3 was restarted.')
+    value(await later.call('sandbox.delete', { clusterId, name: 'west' }))
   })
 })
 
@@ -94,6 +106,11 @@ it.skipIf(!mayHaveHosts())('a console of another version takes up the members th
   expect(await outdated()).toBe(0)
   // The keeper stays, with all that others may have it do.
   expect(processes().filter((each) => before.includes(each))).toEqual(before.filter((each) => each.endsWith('keeper.js')))
+  const older = await startConsole(temporaryFolder())
+  value(await older.client.call('sandbox.attach', { host: 'host1', sshConfig: hosts.config }))
+  await untilState(older.client, clusterId, 'quorate')
+  expect(await older.client.call('sandbox.upgrade', { clusterId })).toMatchObject({ ok: false, error: { message: expect.stringContaining('a newer Quorate than this console') as string } })
+  await older.service.stop()
   value(await client.call('sandbox.delete', { clusterId, name: 'one' }))
   await until('nothing to be left on the host', 5_000, () => !existsSync(path.join(hosts.home('host1'), '.quorate')))
 })

@@ -32,7 +32,7 @@ describe.skipIf(!mayHaveHosts())('a host whose home folder runs no programs (noe
   let hosts: SshHosts
   beforeAll(() => { hosts = startHosts(1, 0, afterAll) })
   const inside = (script: string): string => hosts.inside('host1', script).trim()
-  const enter = async (connection: Connection, told: string[] = []) => enterHost(connection, await readPrograms(path.dirname(built.agentEntry)), (text) => void told.push(text))
+  const enter = async (connection: Connection, told: string[] = []) => enterHost(connection, await readPrograms(path.dirname(built.agentEntry), 'test'), (text) => void told.push(text))
   const connect = async (): Promise<Connection> => value(await openWay(hosts.config).network.connect('host1'))
 
   it('gets one program and one keeper from two uploads at once, in one folder that only its user may enter', async () => {

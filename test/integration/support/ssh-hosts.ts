@@ -39,6 +39,8 @@ export interface SshHosts {
   readonly inside: (name: string, script: string) => string
   /** Starts the server of a host anew with these lines before all others, of which the first counts. */
   readonly configure: (name: string, lines: readonly string[]) => void
+  /** Ends everything on a host, and starts it with another boot id. */
+  readonly reboot: (name: string) => void
   readonly act: (action: 'stop' | 'start' | 'freeze' | 'thaw' | 'new-key', name: string) => void
 }
 
@@ -81,6 +83,12 @@ export function startHosts(hosts = 3, jumps = 2, whenOver: (end: () => void) => 
       const [, own = ''] = readFileSync(file, 'utf8').split(OWN_LINES)
       writeFileSync(file, [...lines, `${OWN_LINES}${own}`].join('\n'))
       run('start', name)
+    },
+    reboot: (name) => {
+      const file = path.join(folder, name, 'boot_id')
+      writeFileSync(file, crypto.randomUUID())
+      run('start', name)
+      inside(name, `mount --bind '${file}' /proc/sys/kernel/random/boot_id`)
     },
     act: (action, name) => void run(action, name),
   }

@@ -48,5 +48,5 @@ export async function reach(options: Pick<DataOptions, 'cluster' | 'data'>, time
       client.close()
       network.close()
     }
-  })
+  }, { onlyLooks: true })
 }

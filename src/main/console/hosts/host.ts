@@ -37,6 +37,8 @@ export interface Host {
   holdPort(port: number, isHeld: boolean): Promise<Result<null, HostCode>>
   /** Starts an agent. People see `name` in a list of processes. `program`: the version to start, where a host has several; left out: its own. */
   start(name: string, program?: string): Promise<Result<Agent, 'start-failed' | OutOfReach>>
+  /** Returns the agent that runs, and leaves it as it is; fails with the reason if none runs. Only hosts that keep agents have this. */
+  find?(name: string): ReturnType<Host['start']>
   /** No cluster of this console has anything on the host any longer: what was put there for them goes. */
   leave(): Promise<void>
   /** Ends what the host itself needed. Called once no agent is wanted any longer. */
@@ -79,6 +81,10 @@ export interface Agent {
   readonly pid: number
   /** An earlier console started it, with another version of the program than this one would. */
   readonly isOutdated?: boolean
+  /** The build of its program, if that is newer than this console's. */
+  readonly newerBuild?: string | null
+  /** Why the process before this one ended, if its host was restarted. */
+  readonly whyDown?: string | null
   /** An earlier console started it, with this. Null: it waits for its first message. */
   readonly startedWith: NodeStart | null
   /** Sends a message; does nothing once the process has ended. */

@@ -25,6 +25,8 @@ export interface HostsOptions {
   readonly network: (config: string | null, agreed: Agreed) => Network
   /** The folder with the built programs that other hosts need. */
   readonly programs: string
+  /** The release of this console. */
+  readonly version: string
   readonly log: { warn(text: string): void }
   /** Hears how the last step to a host ended: Quorate itself works there, or not. */
   readonly tell: (host: string, step: ReachStep<FindCode>) => void
@@ -66,6 +68,7 @@ export class Hosts {
     const { name, address, directory, config = null } = place
     const host = new RemoteHost({
       name, address, directory, log: this.options.log, program: async () => (await this.readPrograms()).wanted.version,
+      build: async () => (await this.readPrograms()).build,
       enter: async () => {
         const entered = await this.enter(name, this.network(config))
         return entered.ok ? ok(keeperChannel(entered.value.stream)) : entered
@@ -109,7 +112,7 @@ export class Hosts {
   }
 
   private readPrograms(): Promise<Programs> {
-    return (this.programs ??= readPrograms(this.options.programs))
+    return (this.programs ??= readPrograms(this.options.programs, this.options.version))
   }
 
   private async enter(name: string, network: Network): Promise<Result<Entered, FindCode>> {

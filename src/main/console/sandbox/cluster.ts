@@ -79,7 +79,7 @@ export class Cluster {
     return [...this.nodes.values()].flatMap(({ node }) => (isOutdated(node) ? [node.nodeId] : []))
   }
 
-  /** Those whose process runs another version of the program than this console brings. */
+  /** Those whose process runs an older version of the program than this console brings. */
   get onOtherProgram(): readonly string[] {
     return [...this.nodes.values()].flatMap(({ node }) => (node.isOutdated ? [node.nodeId] : []))
   }
@@ -144,6 +144,14 @@ export class Cluster {
     }
     this.enter('running')
     return failed ?? ok(null)
+  }
+
+  /** Observes the members that run on other hosts. Starts none, and changes nothing in them. */
+  async look(): Promise<void> {
+    this.enter('starting')
+    this.proofs.check()
+    await Promise.all([...this.nodes.values()].map(({ node }) => node.start('look')))
+    if (this.phase === 'starting') this.enter('running')
   }
 
   /** The console ends: what runs on other hosts goes on. */
@@ -324,7 +332,7 @@ export class Cluster {
     const { hostOf, log, nowMs } = this.options
     const [{ clusterId }, { nodeId }] = [this.remembered, created]
     const node: Node = new Node({
-      host: hostOf(created), log, nowMs,
+      host: hostOf(created), log, nowMs, wasRunning: this.options.file.running,
       start: () => nodeStart(this.remembered, this.remembered.nodes.find((each) => each.nodeId === nodeId) ?? created, hostOf),
       member: () => this.remembered.nodes.find((each) => each.nodeId === nodeId)?.member ?? created.member,
       onState: () => {

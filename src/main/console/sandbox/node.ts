@@ -21,7 +21,8 @@ const LIFE_CODE: Readonly<Record<AgentFailureCode, LifeCode>> = {
 
 const stateAfter = ({ code }: Failure<LifeCode>): NodeProcessState => (code === 'log-corrupt' ? 'damaged' : 'failed')
 
-type Intent = 'run' | 'stop' | 'kill'
+/** `look`: the process is observed if it runs, and is left as it is. */
+type Intent = 'run' | 'look' | 'stop' | 'kill'
 
 export class Node {
   readonly nodeId: string
@@ -82,9 +83,14 @@ export class Node {
     return this.process === null ? null : this.startedWith.options
   }
 
-  /** It runs an older or newer program than this console would start. */
+  /** It runs an older program than this console would start. */
   get isOutdated(): boolean {
-    return this.process?.isOutdated === true
+    return this.process?.isOutdated === true && this.newerBuild === null
+  }
+
+  /** The build of its program; null unless that is newer than this console's. */
+  get newerBuild(): string | null {
+    return this.process?.newerBuild ?? null
   }
 
   /** Its process does not end with the console. */
@@ -122,21 +128,21 @@ export class Node {
   }
 
   /** Ready, or the reason why not; after a while it answers although the node is still starting: `state` and `reason` tell how it goes on. */
-  async start(): Promise<Result<null, LifeCode>> {
-    return orAfter(this.untilReady(), SANDBOX_LIMITS.startAnswerMs, ok(null))
+  async start(intent: 'run' | 'look' = 'run'): Promise<Result<null, LifeCode>> {
+    return orAfter(this.untilReady(intent), SANDBOX_LIMITS.startAnswerMs, ok(null))
   }
 
   /**
    * Ready, or the reason why not. Running already is fine. It takes as long as the process goes on reading its log, and a process that ends
    * without giving a reason is started again.
    */
-  async untilReady(): Promise<Result<null, LifeCode>> {
+  async untilReady(intent: 'run' | 'look' = 'run'): Promise<Result<null, LifeCode>> {
     if (this.options.isLost()) return fail('start-failed', `${this.nodeId} was given up, and the others may go on without it.`, 'Recover the cluster again.')
     // Asked for again, it is tried now.
     this.tryNow?.()
     if (this.starting) return this.starting
     if (this.current === 'running' || this.current === 'paused') return ok(null)
-    this.starting = this.launch()
+    this.starting = this.launch(intent)
     try {
       return await this.starting
     } finally {
@@ -221,9 +227,9 @@ export class Node {
     this.options.onState()
   }
 
-  private async launch(): Promise<Result<null, LifeCode>> {
+  private async launch(intent: Intent): Promise<Result<null, LifeCode>> {
     if (this.process) await this.exited(AGENT_LIMITS.stopTimeoutMs)
-    this.intent = 'run'
+    this.intent = intent
     // What an operator forced is done once: whether it was done is for the operator to see.
     const isForced = this.forced !== null
     for (let waitMs: number = SANDBOX_LIMITS.startRetryFirstMs; ; waitMs = Math.min(waitMs * 2, SANDBOX_LIMITS.startRetryMaxMs)) {
@@ -262,7 +268,8 @@ export class Node {
   private async attempt(): Promise<Result<null, LifeCode>> {
     this.failure = null
     this.isStuck = false
-    const forked = await this.options.host.start(`${this.startedWith.clusterId}/${this.nodeId}`)
+    const [{ host }, name] = [this.options, `${this.startedWith.clusterId}/${this.nodeId}`]
+    const forked = await (this.intent === 'look' ? host.find?.(name) ?? fail('start-failed', 'It ended with its console.') : host.start(name))
     if (!forked.ok) {
       this.failure = forked.error
       this.become('failed', forked.error.message)
@@ -278,9 +285,14 @@ export class Node {
   }
 
   private async awaitReady(process: Agent): Promise<Result<null, LifeCode>> {
-    if (this.intent !== 'run') {
+    if (this.intent === 'stop' || this.intent === 'kill') {
       void process.signal('SIGKILL')
       return this.stoppedEarly()
+    }
+    if (process.whyDown && this.starts === 0 && this.options.wasRunning) {
+      // No console saw it end: the events get the reason now.
+      this.become('failed', process.whyDown)
+      this.become('starting', null)
     }
     this.process = process
     // An earlier console may have started it.
@@ -296,13 +308,7 @@ export class Node {
     process.onMessage(this.options.onMessage)
     process.onExit((exit) => this.ended(process, exit))
     process.onReturn?.(() => { if (this.process === null && this.isWanted()) void this.untilReady() })
-    if (process.startedWith === null) process.post({ ...this.startedWith, forced: this.forced, ...(this.restartedTerm === null ? {} : { restartedTerm: this.restartedTerm }) })
-    this.forced = null
-    this.restartedTerm = null
-    // Before it opens a socket: faults that are in force hold from its first message on.
-    this.applyLinkRules()
-    this.applyBehaviour()
-    this.applyAddresses()
+    if (this.intent !== 'look') this.configure(process)
     const result = await outcome
     silence.close()
     this.started = null
@@ -314,6 +320,16 @@ export class Node {
     return fail('port-in-use', message, 'End that process and start the node again, or delete this cluster and create a new one, which chooses other ports.')
   }
 
+  private configure(process: Agent): void {
+    if (process.startedWith === null) process.post({ ...this.startedWith, forced: this.forced, ...(this.restartedTerm === null ? {} : { restartedTerm: this.restartedTerm }) })
+    this.forced = null
+    this.restartedTerm = null
+    // Before it opens a socket: faults that are in force hold from its first message on.
+    this.applyLinkRules()
+    this.applyBehaviour()
+    this.applyAddresses()
+  }
+
   /** Counted in beats: the time in which this console did not run itself does not count. */
   private watchSilence(process: Agent): { heard(): void; close(): void } {
     let silentMs = 0
@@ -321,6 +337,7 @@ export class Node {
       silentMs += AGENT_LIMITS.progressEveryMs
       if (silentMs < AGENT_LIMITS.startSilenceMs) return
       clearInterval(timer)
+      if (this.intent === 'look') return
       this.isStuck = true
       void process.signal('SIGKILL')
     }, AGENT_LIMITS.progressEveryMs)

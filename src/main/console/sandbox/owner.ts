@@ -54,6 +54,8 @@ export interface NodeOptions {
   readonly host: Host
   readonly log: Log
   readonly nowMs: () => number
+  /** Its cluster was running when this console found it. */
+  readonly wasRunning: boolean
   /** The state, the pid or the reason changed. */
   readonly onState: () => void
   /** Every message of its process. */

@@ -49,6 +49,8 @@ export class Sandbox {
   private readonly options: SandboxOptions
   private readonly entries = new Map<string, Entry>()
   private readonly running = new Set<string>()
+  /** Clusters that this console observes and has not started. */
+  private readonly lookedAt = new Set<string>()
   private creating = 0
   private closed = false
 
@@ -146,7 +148,24 @@ export class Sandbox {
     await entry.writing
     const running = this.running.has(clusterId)
     const moved = await this.replace(entry, { file: movedTo({ ...entry.cluster.file, running, revision: entry.revision }, config), secrets: {} })
-    return !moved.ok ? moved : running ? this.start(clusterId) : ok(null)
+    return !moved.ok ? moved : running ? this.takeUpAgain(clusterId) : ok(null)
+  }
+
+  private takeUpAgain(clusterId: string): Promise<Result<null, LifeCode | Missing>> {
+    return this.lookedAt.has(clusterId) ? this.look(clusterId) : this.start(clusterId)
+  }
+
+  /** Observes a cluster that runs on other hosts. Members that are down stay down, and an interrupted operation waits. */
+  async look(clusterId: string): Promise<Result<null, Missing>> {
+    this.lookedAt.add(clusterId)
+    return (await this.withMembers(clusterId)) ? ok(null) : missing()
+  }
+
+  /** Returns the current cluster, with the members that another console has started. */
+  private async withMembers(clusterId: string): Promise<Entry | undefined> {
+    const entry = await this.current(clusterId)
+    if (entry?.cluster.phase === 'stopped' && this.running.has(clusterId) && !entry.isGone && placesOf(entry.cluster.file).length > 0) await entry.cluster.look()
+    return entry
   }
 
   async start(clusterId: string): Promise<Result<null, LifeCode | Missing>> {
@@ -155,7 +174,7 @@ export class Sandbox {
     if (this.closed) return ending()
     if (entry.isGone) return fail('start-failed', 'Another console has removed this cluster from its hosts.', 'Remove it here too.')
     if (entry.cluster.phase === 'stopping') return fail('start-failed', 'The cluster is still being stopped.', 'Start it once it has stopped.')
-    if (entry.cluster.phase !== 'stopped') return ok(null)
+    if (!this.lookedAt.delete(clusterId) && entry.cluster.phase !== 'stopped') return ok(null)
     const { refusal, operation } = entry.cluster.operations
     if (refusal !== null && operation?.kind === 'options' && operation.steps.every(({ step }) => step === 'waiting')) return fail('start-failed', 'Its options are being changed at this moment.', 'Start it again in a moment.')
     const [remembered, started] = await Promise.all([this.remember(entry, true), entry.cluster.start()])
@@ -275,7 +294,7 @@ export class Sandbox {
       entry.cluster.ask()
       if (performance.now() - entry.lookedAtMs < SANDBOX_LIMITS.copyLookEveryMs) continue
       entry.lookedAtMs = performance.now()
-      if (entry.cluster.operations.refusal === null) void this.follow(entry).then((isNew) => (isNew && this.running.has(clusterId) ? this.start(clusterId) : null))
+      if (entry.cluster.operations.refusal === null) void this.follow(entry).then((isNew) => (isNew && this.running.has(clusterId) ? this.takeUpAgain(clusterId) : null))
     }
   }
 

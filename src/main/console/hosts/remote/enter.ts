@@ -1,6 +1,6 @@
 /** Leads from a connection to a host to the keeper that runs on it: puts it there and starts it, where that is needed. */
 import { createHash, randomBytes } from 'node:crypto'
-import { readFile } from 'node:fs/promises'
+import { readFile, stat } from 'node:fs/promises'
 import path from 'node:path'
 import type { Duplex } from 'node:stream'
 import { fail, ok, type Result } from '../../../../core/base'
@@ -25,17 +25,20 @@ export interface Programs {
   readonly contents: readonly Buffer[]
   /** What the host is told of them. The version is named by the content: another build is another version. */
   readonly wanted: Omit<ToEntrance, 'mark'>
+  /** The release and the time of the build. A hash does not tell which of two versions is newer; this text sorts by age. */
+  readonly build: string
 }
 
 const VERSION_CHARACTERS = 16
 const sha256 = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex')
 
-export async function readPrograms(folder: string): Promise<Programs> {
+export async function readPrograms(folder: string, release: string): Promise<Programs> {
   const names = [REMOTE_PLACES.keeper, REMOTE_PLACES.agent]
   const contents = await Promise.all(names.map((name) => readFile(path.join(folder, name))))
   const files = contents.map((content, i) => ({ name: names[i] ?? '', bytes: content.length, sha256: sha256(content) }))
   const version = sha256(files.map((file) => file.sha256).join()).slice(0, VERSION_CHARACTERS)
-  return { entrance: await readFile(path.join(folder, 'entrance.js'), 'utf8'), contents, wanted: { version, files } }
+  const { mtime } = await stat(path.join(folder, REMOTE_PLACES.agent))
+  return { entrance: await readFile(path.join(folder, 'entrance.js'), 'utf8'), contents, wanted: { version, files }, build: `${release}, built ${mtime.toISOString()}` }
 }
 
 export interface Entered {

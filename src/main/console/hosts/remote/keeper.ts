@@ -86,7 +86,7 @@ export class Keeper {
       'port.try': async ({ address, port }) => ok(await host.tryReach(address, port)),
       'port.hold': ({ address, port, isHeld }) => holdPort(address, port, isHeld),
       'port.owner': async ({ port }) => ok(await host.portOwner(port)),
-      'agent.start': ({ name, program }) => this.start(name, program ?? this.options.program),
+      'agent.start': ({ name, program, onlyLooks = false }) => this.start(name, program ?? this.options.program, onlyLooks),
       'agent.tell': ({ name, pid, message }) => this.tell(name, pid, message),
       'agent.backlog': ({ name, afterMs }) => ok({ nowMs: performance.now(), packed: this.backlogs.get(name)?.page(afterMs) ?? null }),
       'agent.signal': async ({ name, pid, signal }) => (await this.find(name, pid)?.agent.signal(signal)) ?? gone(),
@@ -115,12 +115,13 @@ export class Keeper {
     return running?.agent.pid === pid ? running : undefined
   }
 
-  private async start(name: string, program: string): Promise<Result<StartedAgent, HostCode>> {
+  private async start(name: string, program: string, onlyLooks: boolean): Promise<Result<StartedAgent, HostCode>> {
     let starting = this.starting.get(name)
     const known = this.running.get(name)
+    if (known === undefined && onlyLooks) return fail('start-failed', 'The process has just ended.')
     if (known !== undefined) {
       // An earlier console may have paused it.
-      void known.agent.signal('SIGCONT')
+      if (!onlyLooks) void known.agent.signal('SIGCONT')
       starting = Promise.resolve(ok(known))
     } else if (starting === undefined) {
       starting = this.launch(name, program)

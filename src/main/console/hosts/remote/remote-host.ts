@@ -8,6 +8,7 @@ import type { Channel } from '../../../../wire/channel'
 import { createClient, type ClientOf } from '../../../../wire/client'
 import { isOutOfReach, type Agent, type AgentExit, type AgentSignal, type Folder, type Host, type HostCode, type OutOfReach, type Tried } from '../host'
 import { readBacklog } from './backlog'
+import { endOf, newerBuild, readNote, replaceNote, restartSince } from './start-note'
 
 export interface RemoteHostOptions {
   readonly name: string
@@ -16,6 +17,8 @@ export interface RemoteHostOptions {
   readonly directory: string
   /** Returns the version of the programs that this console brings. */
   readonly program: () => Promise<string>
+  /** Returns their build, for the notes in the members' folders; left out: no notes are written. */
+  readonly build?: () => Promise<string>
   /** Leads to the keeper. Called again after each loss of the connection. */
   readonly enter: () => Promise<Result<Channel>>
   readonly log: { warn(text: string): void }
@@ -46,6 +49,8 @@ export class RemoteHost implements Host {
   private unread = 0
   private shunnedUntilMs = 0
   private bootId: string | null = null
+  /** Who ran and who had ended when the connection was made. */
+  private found: Pick<Extract<KeeperNews, { kind: 'here' }>, 'running' | 'ended'> | null = null
   private client: ClientOf<KeeperContract> | null = null
   /** How the last try to reach the host ended. */
   private reached: Promise<Result<unknown>> = Promise.resolve(ok(null))
@@ -105,9 +110,21 @@ export class RemoteHost implements Host {
     return owner.ok ? owner.value : null
   }
 
-  async start(name: string): Promise<Result<Agent, 'start-failed' | OutOfReach>> {
+  start(name: string): ReturnType<Host['start']> {
+    return this.takeUp(name, false)
+  }
+
+  async find(name: string): ReturnType<Host['start']> {
+    const note = await readNote(this, name)
+    const { found } = this
+    // A keeper of an earlier version would start what does not run.
+    if (found === null || found.running.some((each) => each.name === name)) return this.takeUp(name, true)
+    return fail('start-failed', restartSince(note, this, this.bootId) ?? endOf(found.ended.find((each) => each.name === name), this))
+  }
+
+  private async takeUp(name: string, onlyLooks: boolean): ReturnType<Host['start']> {
     const wanted = await this.options.program()
-    const started = await this.call('agent.start', { name, program: wanted }, startedSchema)
+    const started = await this.call('agent.start', { name, program: wanted, onlyLooks }, startedSchema)
     if (!started.ok) return { ok: false, error: { ...started.error, code: isOutOfReach(started.error.code) ? started.error.code : 'start-failed' } }
     const { pid, program = wanted, startedWith, ready } = started.value
     const before = parseToAgent(startedWith)
@@ -121,6 +138,10 @@ export class RemoteHost implements Host {
     })
     this.agents.set(name, agent)
     this.gone.delete(name)
+    const build = await this.options.build?.()
+    if (build === undefined) return ok(agent)
+    if (program !== wanted) agent.newerBuild = newerBuild(await readNote(this, name), program, build)
+    else if (startedWith === null && !onlyLooks) agent.whyDown = restartSince(await replaceNote(this, name, { bootId: this.bootId, program, build }), this, this.bootId)
     return ok(agent)
   }
 
@@ -224,6 +245,7 @@ export class RemoteHost implements Host {
   private compare({ bootId, running, ended }: Extract<KeeperNews, { kind: 'here' }>): void {
     const wasRestarted = this.bootId !== null && this.bootId !== bootId
     this.bootId = bootId
+    this.found = { running, ended }
     for (const [name, agent] of [...this.agents]) {
       if (running.some((each) => each.name === name && each.pid === agent.pid)) continue
       const told = ended.find((each) => each.name === name && each.pid === agent.pid)
@@ -255,6 +277,8 @@ class RemoteAgent implements Agent {
   readonly isOutdated: boolean
   readonly startedWith: NodeStart | null
   readonly signal: (signal: AgentSignal) => ReturnType<Agent['signal']>
+  newerBuild: string | null = null
+  whyDown: string | null = null
   private readonly tell: RemoteAgentOptions['tell']
   /** What it said before anybody listened. */
   private early: FromAgent[] | null

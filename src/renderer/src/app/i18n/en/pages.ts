@@ -122,7 +122,7 @@ export default {
     states: { starting: 'starting', running: 'running', paused: 'paused', stopped: 'stopped', killed: 'killed', failed: 'failed', damaged: 'damaged', unknown: 'unknown' },
     nodes: { lies: 'lies', heading: 'Processes', caption: 'Processes of the cluster', node: 'Node', state: 'State', pid: 'PID', port: 'Port', restarts: 'Restarts', actions: 'Actions' },
     life: {
-      label: 'The cluster', outdated: '{names}: started by another version of Quorate. Upgrading restarts them one at a time, the leader last.', upgrade: 'Upgrade', upgradeFailed: 'The members were not upgraded', start: 'Start the cluster', stop: 'Stop the cluster', delete: 'Delete…', deleteConfirm: 'Delete', deleteTitle: 'Delete {name}', deleteText: 'Its processes are stopped; its data and its history are removed for good.', deleted: '{name} was deleted',
+      label: 'The cluster', outdated: '{names}: started by an older version of Quorate. Upgrading restarts them one at a time, the leader last.', upgrade: 'Upgrade', upgradeFailed: 'The members were not upgraded', start: 'Start the cluster', stop: 'Stop the cluster', delete: 'Delete…', deleteConfirm: 'Delete', deleteTitle: 'Delete {name}', deleteText: 'Its processes are stopped; its data and its history are removed for good.', deleted: '{name} was deleted',
     },
     faults: {
       heading: 'Faults in force', none: 'None. The cluster runs undisturbed.', past: 'Listed for the present only. Events tell which faults were in force then.', healAll: 'Heal all', undo: 'Undo', undoOf: 'Undo: {what}', partition: 'Partition: {groups}', paused: '{node} is paused', killed: '{node} was killed', stopped: '{node} was stopped',

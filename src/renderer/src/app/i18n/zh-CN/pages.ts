@@ -125,7 +125,7 @@ export default {
     states: { starting: '启动中', running: '运行中', paused: '已暂停', stopped: '已停止', killed: '已强制终止', failed: '已失败', damaged: '已损坏', unknown: '未知' },
     nodes: { lies: '说谎', heading: '进程', caption: '集群的进程', node: '节点', state: '状态', pid: '进程号', port: '端口', restarts: '重启次数', actions: '操作' },
     life: {
-      label: '集群', outdated: '{names}：由另一版本的 Quorate 启动。升级会逐个重启它们，领导者最后。', upgrade: '升级', upgradeFailed: '成员未能升级', start: '启动集群', stop: '停止集群', delete: '删除…', deleteConfirm: '删除', deleteTitle: '删除 {name}', deleteText: '将停止其进程，并永久删除其数据与历史记录。', deleted: '{name} 已删除',
+      label: '集群', outdated: '{names}：由较旧版本的 Quorate 启动。升级会逐个重启它们，领导者最后。', upgrade: '升级', upgradeFailed: '成员未能升级', start: '启动集群', stop: '停止集群', delete: '删除…', deleteConfirm: '删除', deleteTitle: '删除 {name}', deleteText: '将停止其进程，并永久删除其数据与历史记录。', deleted: '{name} 已删除',
     },
     faults: {
       heading: '生效中的故障', none: '无。集群正常运行，未受干扰。', past: '仅列出当前的故障。当时生效的故障请查看事件。', healAll: '全部修复', undo: '撤销', undoOf: '撤销：{what}', partition: '分区：{groups}', paused: '{node} 已暂停', killed: '{node} 已被强制终止', stopped: '{node} 已停止',
