@@ -18,3 +18,23 @@ export async function claimChange(cluster: Cluster, isHeld: boolean): Promise<st
   void claimChange(cluster, false)
   return isOurs ? 'Another console has changed this cluster meanwhile.' : 'Another console is changing this cluster.'
 }
+
+/**
+ * Starts, stops or removes a cluster after another console has finished doing so: a start would put back what a removal has just deleted. This is not the
+ * claim of operations, which take minutes and must not keep a console from taking the cluster up. A console that hangs is not waited for for ever.
+ */
+export async function inTurn<Value>(cluster: Cluster, work: () => Promise<Value>): Promise<Value> {
+  const name = `${cluster.file.clusterId}/life`
+  const endMs = performance.now() + SANDBOX_LIMITS.turnTimeoutMs
+  while (!(await claim(cluster, name, true)) && performance.now() < endMs) {
+    // Each console may have got half of the hosts.
+    await claim(cluster, name, false)
+    await new Promise((resolve) => setTimeout(resolve, Math.random() * SANDBOX_LIMITS.turnRetryMaxMs))
+  }
+  try {
+    return await work()
+  } finally {
+    await cluster.options.published()
+    await claim(cluster, name, false)
+  }
+}

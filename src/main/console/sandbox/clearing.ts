@@ -1,5 +1,7 @@
 import { ok, type Result } from '../../../core/base'
 import { isOutOfReach, type Folder, type Host, type HostCode } from '../hosts'
+import { homeOf, hostsOf, type ClusterFile } from './cluster-file'
+import type { SandboxOptions } from './owner'
 
 interface Left {
   readonly host: Host
@@ -20,4 +22,10 @@ export async function clearMember({ host, folder, clusterFolder, log }: Left): P
   const left = await clusterFolder.remove()
   await host.leave()
   return left
+}
+
+/** Removes the folders of a cluster on every host, then here. A host that is out of reach holds up no other one; the cluster stays listed until it is back. */
+export async function clearCluster(file: ClusterFile, { directory, hostOf }: SandboxOptions): Promise<Result<null, HostCode>> {
+  const removed = await Promise.all(hostsOf(file, hostOf).map((host) => host.folder(file.clusterId).remove()))
+  return removed.find((each) => !each.ok) ?? homeOf(directory, file.clusterId).remove()
 }

@@ -40,6 +40,9 @@ export const SANDBOX_LIMITS = {
   refillLookEveryMs: 1_000,
   /** Other hosts have so long to say whether another console changes the cluster. */
   claimTimeoutMs: 3_000,
+  /** A start or a removal waits at most so long for that of another console. */
+  turnTimeoutMs: 15_000,
+  turnRetryMaxMs: 200,
   /** How often it is looked at whether another console has changed a cluster on other hosts. */
   copyLookEveryMs: 5_000,
   /** So long most hosts of a cluster have to say what another console has made of it, and the others after them. */

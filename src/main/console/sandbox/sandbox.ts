@@ -7,11 +7,14 @@ import type { ProtocolName } from '../../../core/machine'
 import type { ProtocolOptions } from '../../../core/protocols'
 import type { ExpectedMember } from '../../../core/observation'
 import { planOptions, type OptionsCode, type PlanCode } from './change-options'
+import { inTurn } from './claims'
+import { clearCluster } from './clearing'
 import { Cluster } from './cluster'
-import { homeOf, readClusterFiles, writeClusterFile, type ClusterFile, type FoundClusters } from './cluster-file'
+import { homeOf, hostsOf, readClusterFiles, writeClusterFile, type ClusterFile, type FoundClusters } from './cluster-file'
 import { makeFiles, planCluster, type Placement } from './creating'
 import { Copies, findLeft, keepLeft, movedTo, placesOf, type AttachCode, type LeftCluster, type Visit } from './copies'
 import { loadFor } from './cluster-load'
+import { published, type Entry } from './entry'
 import { goOn } from './going-on'
 import { SANDBOX_LIMITS } from './limits'
 import type { Load } from './load'
@@ -26,24 +29,6 @@ import { restartTerms, type RestartTermsCode } from './restart-terms'
 import { beginRollout, beginUpgrade } from './rollout'
 
 type Missing = 'not-a-sandbox'
-
-interface Entry {
-  readonly cluster: Cluster
-  readonly load: Load
-  /** For other consoles, on its hosts. */
-  readonly copies: Copies
-  /** The last change that this console knows of. */
-  revision: number
-  /** Another console has removed it from its hosts. */
-  isGone: boolean
-  /** When it was looked at what other consoles have made of it. */
-  lookedAtMs: number
-  following: Promise<boolean> | null
-  /** This console has just made it, or has taken it up: until it is started no other one has changed it. */
-  isNew: boolean
-  /** The last write of its file. */
-  writing: Promise<Result<null, LifeCode>>
-}
 
 export class Sandbox {
   private readonly options: SandboxOptions
@@ -80,7 +65,7 @@ export class Sandbox {
       if (!planned.ok) return planned
       const made = await makeFiles(planned.value, this.options)
       if (made.ok) this.adopt(made.value, true)
-      else await this.removeFiles(planned.value)
+      else if ((await clearCluster(planned.value, this.options)).ok) await this.leaveHosts(planned.value)
       return made
     } finally {
       this.creating -= 1
@@ -94,16 +79,18 @@ export class Sandbox {
     const { clusterId, name: called } = found.value.file
     if (this.entries.has(clusterId)) return fail('name-taken', `${called} is at this console already.`)
     const kept = await keepLeft(homeOf(this.options.directory, clusterId), found.value)
-    if (kept.ok) this.adopt(kept.value, true)
+    if (kept.ok) this.adopt(kept.value, kept.value.running)
     return kept
   }
 
-  /** Returns the cluster as the console left it that changed it last. Clusters on other hosts may have several consoles. */
-  private async current(clusterId: string): Promise<Entry | undefined> {
+  /** Returns the cluster as the console left it that changed it last. `withMembers`: also finds the processes that another console has started. */
+  private async current(clusterId: string, { withMembers = false } = {}): Promise<Entry | undefined> {
+    const known = this.entries.get(clusterId)
+    if (known?.isNew === false) await this.follow(known)
+    if (known !== undefined) known.isNew = false
     const entry = this.entries.get(clusterId)
-    if (entry?.isNew === false) await this.follow(entry)
-    if (entry !== undefined) entry.isNew = false
-    return this.entries.get(clusterId)
+    if (withMembers && entry?.cluster.phase === 'stopped' && this.running.has(clusterId) && !entry.isGone && placesOf(entry.cluster.file).length > 0) await entry.cluster.look()
+    return entry
   }
 
   private follow(entry: Entry): Promise<boolean> {
@@ -158,17 +145,23 @@ export class Sandbox {
   /** Observes a cluster that runs on other hosts. Members that are down stay down, and an interrupted operation waits. */
   async look(clusterId: string): Promise<Result<null, Missing>> {
     this.lookedAt.add(clusterId)
-    return (await this.withMembers(clusterId)) ? ok(null) : missing()
+    return (await this.current(clusterId, { withMembers: true })) ? ok(null) : missing()
   }
 
-  /** Returns the current cluster, with the members that another console has started. */
-  private async withMembers(clusterId: string): Promise<Entry | undefined> {
-    const entry = await this.current(clusterId)
-    if (entry?.cluster.phase === 'stopped' && this.running.has(clusterId) && !entry.isGone && placesOf(entry.cluster.file).length > 0) await entry.cluster.look()
-    return entry
+  /** Waits for other consoles, if the cluster can have any. Leaves its hosts if it is gone afterwards. */
+  private async alone(clusterId: string, work: () => Promise<Result<null, LifeCode | Missing>>): ReturnType<typeof work> {
+    const entry = this.entries.get(clusterId)
+    if (!entry) return missing()
+    const done = await (entry.isNew || placesOf(entry.cluster.file).length === 0 ? work() : inTurn(entry.cluster, work))
+    if (this.entries.get(clusterId)?.isGone !== false) await this.leaveHosts(entry.cluster.file)
+    return done
   }
 
-  async start(clusterId: string): Promise<Result<null, LifeCode | Missing>> {
+  start(clusterId: string): Promise<Result<null, LifeCode | Missing>> {
+    return this.alone(clusterId, () => this.startNow(clusterId))
+  }
+
+  private async startNow(clusterId: string): Promise<Result<null, LifeCode | Missing>> {
     const entry = await this.current(clusterId)
     if (!entry) return missing()
     if (this.closed) return ending()
@@ -182,23 +175,31 @@ export class Sandbox {
     return started.ok ? remembered : started
   }
 
-  async stop(clusterId: string): Promise<Result<null, LifeCode | Missing>> {
-    const entry = await this.current(clusterId)
+  stop(clusterId: string): Promise<Result<null, LifeCode | Missing>> {
+    return this.alone(clusterId, () => this.stopNow(clusterId))
+  }
+
+  private async stopNow(clusterId: string): Promise<Result<null, LifeCode | Missing>> {
+    const entry = await this.current(clusterId, { withMembers: true })
     if (!entry) return missing()
     await Promise.all([entry.load.stop(), entry.cluster.stop()])
     return this.remember(entry, false)
   }
 
   /** Stops it and removes its folder. */
-  async remove(clusterId: string): Promise<Result<null, LifeCode | Missing>> {
-    const entry = await this.current(clusterId)
+  remove(clusterId: string): Promise<Result<null, LifeCode | Missing>> {
+    return this.alone(clusterId, () => this.removeNow(clusterId))
+  }
+
+  private async removeNow(clusterId: string): Promise<Result<null, LifeCode | Missing>> {
+    const entry = await this.current(clusterId, { withMembers: true })
     if (!entry) return missing()
     await Promise.all([entry.load.stop(), entry.cluster.stop()])
     entry.cluster.unobserve()
     this.entries.delete(clusterId)
     // A write that is under way would bring the folder back.
     await Promise.all([entry.writing.then(() => entry.copies.settled()), entry.cluster.operations.close()])
-    const removed = await this.removeFiles(entry.cluster.file)
+    const removed = await clearCluster(entry.cluster.file, this.options)
     if (removed.ok) this.running.delete(clusterId)
     else {
       this.entries.set(clusterId, entry)
@@ -292,9 +293,9 @@ export class Sandbox {
   ask(): void {
     for (const [clusterId, entry] of this.closed ? [] : this.entries) {
       entry.cluster.ask()
-      if (performance.now() - entry.lookedAtMs < SANDBOX_LIMITS.copyLookEveryMs) continue
+      if (entry.isGone || performance.now() - entry.lookedAtMs < SANDBOX_LIMITS.copyLookEveryMs) continue
       entry.lookedAtMs = performance.now()
-      if (entry.cluster.operations.refusal === null) void this.follow(entry).then((isNew) => (isNew && this.running.has(clusterId) ? this.takeUpAgain(clusterId) : null))
+      if (entry.cluster.operations.refusal === null) void this.follow(entry).then<unknown>((isNew) => (entry.isGone ? this.leaveHosts(entry.cluster.file) : isNew && this.running.has(clusterId) ? this.takeUpAgain(clusterId) : null))
     }
   }
 
@@ -314,16 +315,11 @@ export class Sandbox {
     return [...this.entries.values()].map(({ cluster }) => cluster.file)
   }
 
-  /** On every host, then here. */
-  private async removeFiles({ clusterId, nodes }: ClusterFile): Promise<Result<null, LifeCode>> {
-    const hosts = new Set(nodes.map((each) => this.options.hostOf(each)))
-    // A host that is out of reach holds up no other one. The cluster stays listed until it is back.
-    const removed = await Promise.all([...hosts].map((host) => host.folder(clusterId).remove()))
-    const done = removed.find((each) => !each.ok) ?? (await homeOf(this.options.directory, clusterId).remove())
-    if (!done.ok) return done
-    const needed = new Set([...this.entries.values()].flatMap(({ cluster }) => cluster.file.nodes.map((each) => this.options.hostOf(each))))
-    await Promise.all([...hosts].filter((host) => !needed.has(host)).map((host) => host.leave()))
-    return ok(null)
+  /** Leaves the hosts of a cluster that is gone, unless another cluster needs them. */
+  private async leaveHosts(file: ClusterFile): Promise<void> {
+    const { hostOf } = this.options
+    const needed = [...this.entries.values()].flatMap(({ cluster, isGone }) => (isGone ? [] : hostsOf(cluster.file, hostOf)))
+    await Promise.all(hostsOf(file, hostOf).filter((host) => !needed.includes(host)).map((host) => host.leave()))
   }
 
   private adopt(file: ClusterFile, isNew = false): void {
@@ -335,7 +331,7 @@ export class Sandbox {
       onState: () => onState(cluster.state()),
       onNodes: () => this.nodesChanged(clusterId),
       write: () => this.write(entry, () => true),
-      follow: () => this.follow(entry), published: () => orAfter(entry.writing.then(() => entry.copies.settled()), SANDBOX_LIMITS.claimTimeoutMs, undefined),
+      follow: () => this.follow(entry), published: () => published(this.entries.get(clusterId) ?? entry),
       clusters: () => this.files(),
     })
     const load = loadFor(cluster, this.options)

@@ -1,0 +1,44 @@
+/** One console starts a cluster while another one removes it. */
+import { readdirSync } from 'node:fs'
+import path from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { fail, ok } from '../../../core/base'
+import type { Host } from '../hosts'
+import { FakeAgent, madeUpHome, sandboxIn } from './agents.fixture'
+
+const PLACE = { name: 'db1', address: '10.0.0.1', directory: '/clusters' }
+
+test.each(['start', 'remove'] as const)('no folder and no process is left if the %s comes first', async (first) => {
+  const { directory, host, agents } = madeUpHome(onTestFinished, (pid, name) => new FakeAgent(pid, name))
+  const holders = new Map<string, string>()
+  const consoleOf = (caller: string) => {
+    const kept: Host = {
+      ...host, keepsAgents: true,
+      claim: async (name, isHeld) => {
+        if ((holders.get(name) ?? caller) !== caller) return false
+        if (isHeld) holders.set(name, caller)
+        else holders.delete(name)
+        return true
+      },
+      find: async (name) => {
+        const agent = agents.find((each) => each.name === name && each.alive)
+        setImmediate(() => agent?.say({ kind: 'ready', port: 1, recoveredEntries: 0 }))
+        return agent ? ok(agent) : fail('start-failed', 'It was stopped.')
+      },
+    }
+    const sandbox = sandboxIn(path.join(directory, 'consoles', caller), () => kept)
+    onTestFinished(() => sandbox.close())
+    return sandbox
+  }
+  const [one, other] = [consoleOf('one'), consoleOf('other')]
+  const created = await one.create('west', 3, 'raft', undefined, { places: [PLACE] })
+  const clusterId = created.ok ? created.value.clusterId : ''
+  await one.start(clusterId)
+  await one.stop(clusterId)
+  await other.attach(PLACE, null)
+
+  const done = await Promise.all([one[first](clusterId), other[first === 'start' ? 'remove' : 'start'](clusterId)])
+  expect(done.map((each) => each.ok)).toEqual([true, first === 'start'])
+  expect(readdirSync(directory)).toEqual(['consoles'])
+  expect(agents.filter(({ alive }) => alive)).toEqual([])
+})
