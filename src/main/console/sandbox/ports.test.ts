@@ -1,6 +1,6 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { fail, ok } from '../../../core/base'
-import { madeUpHost } from './agents.fixture'
+import { madeUpHost, sandboxIn } from './agents.fixture'
 import type { ClusterFile, ClusterFileMember, HostOf } from './cluster-file'
 import { choosePort } from './ports'
 
@@ -21,4 +21,11 @@ test.each([
 ])('a new member of a cluster with port %i, case %#', async (port, nodes, expected) => {
   const chosen = await choosePort(on('db1'), { port, nodes }, [east], hostOf)
   expect(chosen.ok ? chosen.value : chosen.error.message).toBe(expected)
+})
+
+test('a cluster whose port is taken is not created, and its host is let go', async () => {
+  const host = { ...hostOf(on('db1')), close: vi.fn() }
+  const created = await sandboxIn('/nowhere', () => host).create('west', 3, 'raft', undefined, { places: [{ name: 'db1', address: 'db1', directory: '/clusters' }], port: NGINX_PORT - 2 })
+  expect(created).toMatchObject({ ok: false, error: { code: 'port-in-use' } })
+  expect(host.close).toHaveBeenCalledOnce()
 })

@@ -21,7 +21,7 @@ import type { Load } from './load'
 import type { MemberCode } from './joining'
 import { changeMembers, transferLeadership, type TransferCode } from './membership'
 import type { LifeCode } from './node'
-import type { Place } from '../hosts'
+import type { Host, Place } from '../hosts'
 import { orAfter } from '../time/or-after'
 import type { SandboxOptions } from './owner'
 import { recoverCluster, type RecoverCode, type Recovered } from './recovery'
@@ -69,6 +69,8 @@ export class Sandbox {
       return made
     } finally {
       this.creating -= 1
+      // A keeper without members and consoles removes itself.
+      if (this.creating === 0) for (const host of this.unneeded(placement.places ?? [])) host.close()
     }
   }
 
@@ -231,6 +233,7 @@ export class Sandbox {
     const entry = this.entries.get(clusterId)
     if (!entry) return missing()
     const changed = await changeMembers(entry.cluster, change, host)
+    if (!changed.ok && host && entry.cluster.operations.refusal === null) this.unneeded([host])[0]?.close()
     // What the group has agreed to has to be found again after a crash of the console.
     await entry.writing
     return changed
@@ -315,11 +318,15 @@ export class Sandbox {
     return [...this.entries.values()].map(({ cluster }) => cluster.file)
   }
 
-  /** Leaves the hosts of a cluster that is gone, unless another cluster needs them. */
-  private async leaveHosts(file: ClusterFile): Promise<void> {
+  /** Returns the hosts among these that no cluster has a member on. */
+  private unneeded(places: readonly Place[]): readonly Host[] {
     const { hostOf } = this.options
     const needed = [...this.entries.values()].flatMap(({ cluster, isGone }) => (isGone ? [] : hostsOf(cluster.file, hostOf)))
-    await Promise.all(hostsOf(file, hostOf).filter((host) => !needed.includes(host)).map((host) => host.leave()))
+    return [...new Set(places.map((host) => hostOf({ nodeId: '', host })))].filter((host) => !needed.includes(host))
+  }
+
+  private async leaveHosts(gone: ClusterFile): Promise<void> {
+    await Promise.all(this.unneeded(gone.nodes.flatMap(({ host }) => host ?? [])).map((host) => host.leave()))
   }
 
   private adopt(file: ClusterFile, isNew = false): void {
