@@ -21,6 +21,7 @@ const routes: RouteRecordRaw[] = [
   { path: '/welcome', name: 'welcome', component: page('welcome') },
   { path: '/attach', name: 'attach', component: page('attach') },
   { path: '/clusters/:clusterId/credentials', name: 'credentials', component: page('attach'), props: true },
+  { path: '/take-up', name: 'take-up', component: page('take-up') },
   { path: '/hosts', name: 'hosts', component: page('hosts') },
   { path: '/settings', name: 'settings', component: page('settings') },
   { path: '/simulator', name: 'simulator', component: page('simulator'), meta: { ownTime: true } },

@@ -53,7 +53,7 @@ const add = (id: string): void => void router.push({ name: id })
       <li class="end" @dragenter="over = 'end'" />
     </ol>
     <DropdownMenu
-      side="right" align="start" :entries="[{ id: 'welcome', text: t('shell.rail.startLocal') }, { id: 'attach', text: t('shell.rail.attach') }]" @choose="add"
+      side="right" align="start" :entries="[{ id: 'welcome', text: t('shell.rail.startLocal') }, { id: 'attach', text: t('shell.rail.attach') }, { id: 'take-up', text: t('hosts.takeUp.title') }]" @choose="add"
     >
       <template #trigger><button class="item" type="button" :aria-label="t('shell.rail.add')" :title="t('shell.rail.add')"><Plus :size="18" aria-hidden="true" /></button></template>
     </DropdownMenu>

@@ -29,10 +29,11 @@ useShellCommands({ openPalette: () => (paletteOpen.value = true), openKeys: () =
 
 const clusterId = computed(() => String(route.params['clusterId'] ?? ''))
 const derivation = useDerivation(clusterId)
+const TITLES: Readonly<Record<string, string>> = { settings: 'shell.rail.settings', attach: 'shell.rail.attach', hosts: 'hosts.page.title', 'take-up': 'hosts.takeUp.title' }
 const title = computed(() => {
   const cluster = clusters.byId(clusterId.value)
   if (cluster) return [cluster.name, derivation.value && t(`ui.states.${derivation.value.state}`)].filter(Boolean).join(': ')
-  return route.name === 'settings' ? t('shell.rail.settings') : route.name === 'attach' ? t('shell.rail.attach') : t('shell.rail.overview')
+  return t(TITLES[String(route.name)] ?? 'shell.rail.overview')
 })
 watch(title, (next) => (document.title = `${next} · ${t('shell.product')}`), { immediate: true })
 const ready = computed(() => clusters.list !== null || route.name === 'gallery')

@@ -68,6 +68,7 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
       { id: 'go.settings', text: t('shell.rail.settings'), group: goTo, keys: 'Mod+,', run: () => go('settings') },
       { id: 'add.local', text: t('shell.rail.startLocal'), group: action, run: () => go('welcome') },
       { id: 'add.attach', text: t('shell.rail.attach'), group: action, run: () => go('attach') },
+      { id: 'add.take-up', text: t('hosts.takeUp.title'), group: action, run: () => go('take-up') },
       time.isLive
         ? { id: 'time.hold', text: t('shell.time.pause'), group: t('shell.time.label'), ...(hasOwnTime.value ? {} : { keys: 'Space' }), run: () => time.togglePause() }
         : { id: 'time.live', text: t('shell.time.toLive'), group: t('shell.time.label'), keys: 'L', run: () => time.goLive() },

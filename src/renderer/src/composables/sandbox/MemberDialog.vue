@@ -1,12 +1,12 @@
 <script setup lang="ts">
 /** Asks before the members are changed: what it does, and how many failures the cluster takes before and after. */
-import { computed, shallowRef, watch } from 'vue'
+import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { TopologyNode } from '../../../../core/observe/types'
 import type { Result } from '../../../../core/base'
 import type { MemberKind } from '../../../../core/machine'
 import { PROTOCOLS } from '../../../../core/protocols'
-import { Field, Segmented } from '../../ui'
+import { Field, Segmented, TextInput } from '../../ui'
 import { canChangeMembers, consequenceOf, type Asking } from './membership'
 import PlanDialog from './PlanDialog.vue'
 import type { Sandbox } from './useSandbox'
@@ -23,7 +23,14 @@ const isFixed = computed(() => !canChangeMembers(props.sandbox.protocol.value))
 const text = computed(() => (asking.value?.kind === 'refill' && isFixed.value ? 'refillSame' : wording.value))
 /** As they were when it was confirmed: the plan does not change while it is carried out. */
 const confirmed = shallowRef<readonly TopologyNode[] | null>(null)
-watch(asking, (now) => { if (now === null) confirmed.value = null })
+/** Where a new node runs: `db4`, or `db4=10.0.0.8` as on the command line. */
+const host = ref('')
+const isOnHosts = computed(() => props.sandbox.state.value?.nodes.some((node) => node.host !== undefined))
+watch(asking, (now) => {
+  if (now !== null) return
+  confirmed.value = null
+  host.value = ''
+})
 const consequence = computed(() => (asking.value && !isFixed.value ? consequenceOf(asking.value, confirmed.value ?? props.members) : null))
 const kinds = computed(() => PROTOCOLS[props.sandbox.protocol.value ?? 'raft'].members)
 /** What a node that is added joins as. */
@@ -45,11 +52,13 @@ const warnings = computed(() => (consequence.value === null ? [] : asking.value?
 
 function call(what: Asking): Promise<Result<{ readonly nodeId: string } | null>> {
   confirmed.value = props.members
+  const [name, address] = host.value.trim().split('=')
+  const place = name ? { host: { name, ...(address && { address }) } } : {}
   switch (what.kind) {
     case 'transfer': return props.sandbox.transfer(what.nodeId)
     case 'recover': return props.sandbox.recover(props.cluster)
-    case 'add': return props.sandbox.changeMembers({ kind: 'add', member: what.member ?? 'voter' })
-    default: return props.sandbox.changeMembers(what)
+    case 'add': return props.sandbox.changeMembers({ kind: 'add', member: what.member ?? 'voter', ...place })
+    default: return props.sandbox.changeMembers({ ...what, ...place })
   }
 }
 </script>
@@ -60,10 +69,15 @@ function call(what: Asking): Promise<Result<{ readonly nodeId: string } | null>>
     :type-name="asking.kind === 'recover' || critical ? cluster : undefined" :tolerates="tolerates" :warnings="warnings" :run="() => call(asking ?? { kind: 'add' })"
     :failed="t(`lab.members.failed.${asking.kind}`, { name: named })" :done="(changed) => t(`lab.members.done.${doneWording}`, { name: changed ? nameOf(changed.nodeId) : named })" @close="asking = null"
   >
-    <template v-if="asking.kind === 'add'" #default="{ busy }">
-      <Field :label="t('lab.members.joinsAs')" :hint="t(`lab.members.joins.${joinsAs}`)">
+    <template v-if="asking.kind === 'add' || asking.kind === 'replace'" #default="{ busy }">
+      <Field v-if="asking.kind === 'add'" class="choice" :label="t('lab.members.joinsAs')" :hint="t(`lab.members.joins.${joinsAs}`)">
         <Segmented v-model="joinsAs" :label="t('lab.members.joinsAs')" :options="kinds.map((value) => ({ value, text: t(`lab.members.kinds.${value}`) }))" :disabled="busy" />
       </Field>
+      <Field v-if="isOnHosts" class="choice" :label="t('hosts.newNode.host')" :hint="t(`hosts.newNode.${asking.kind}`)"><TextInput v-model="host" mono placeholder="db4=10.0.0.8" :maxlength="1024" /></Field>
     </template>
   </PlanDialog>
 </template>
+
+<style scoped>
+.choice { margin-bottom: var(--space-3); }
+</style>

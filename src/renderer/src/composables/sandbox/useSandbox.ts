@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import type { Failure, Result } from '../../../../core/base'
 import type { Behaviour } from '../../../../contract/agent'
 import type { Cancellable } from '../../../../contract/operations'
-import type { NodeProcessState, Fault, FaultInForce, SandboxMemberChange, SandboxState } from '../../../../contract/sandbox'
+import { CREATE_TIMEOUT_MS, type NodeProcessState, type Fault, type FaultInForce, type SandboxMemberChange, type SandboxState } from '../../../../contract/sandbox'
 import { PROTOCOLS, type ProtocolOptions } from '../../../../core/protocols'
 import { useClusters } from '../clusters/clusters'
 import { useConsole } from '../connection/console'
@@ -60,7 +60,7 @@ export function useSandbox(clusterId: string) {
     start: () => act('life', t('sandbox.failed.startAll'), () => client.call('sandbox.start', { clusterId })),
     stop: () => act('life', t('sandbox.failed.stopAll'), () => client.call('sandbox.stop', { clusterId })),
     // These say nothing by themselves: whoever asked tells how it ended. `name` repeats the name of the cluster.
-    changeMembers: (change: SandboxMemberChange) => client.call('sandbox.member', { clusterId, change }),
+    changeMembers: (change: SandboxMemberChange) => client.call('sandbox.member', { clusterId, change }, { timeoutMs: CREATE_TIMEOUT_MS }),
     transfer: (to: string | null) => client.call('sandbox.transfer', { clusterId, to }),
     recover: (name: string) => client.call('sandbox.recover', { clusterId, name }),
     planOptions: (options: ProtocolOptions) => client.call('sandbox.planOptions', { clusterId, options }),

@@ -7,7 +7,7 @@ import type { UsedHost } from '../../../../contract/hosts'
 import { ZONE_CHARACTERS_MAX } from '../../../../contract/system'
 import { useConsole, useFailure, useSystem, useToasts } from '../../composables'
 import { Button, TextInput } from '../../ui'
-import { failureOf, reportOf, type Hop, type HostState } from './model'
+import { changedKeyOf, failureOf, reportOf, type Hop, type HostState } from './model'
 
 const props = defineProps<{ host: UsedHost; hops: readonly Hop[]; state: HostState }>()
 const { t } = useI18n()
@@ -16,8 +16,13 @@ const tellFailure = useFailure()
 const toasts = useToasts()
 const copied = ref(false)
 const failure = computed(() => {
-  const { code = null, text = '', hint = null } = failureOf(props.hops) ?? {}
-  return code === null ? null : tellFailure({ code, message: text, ...(hint !== null && { hint }) })
+  const { code = null, hint = null } = failureOf(props.hops) ?? {}
+  // The failed cell has the message.
+  return code === null ? null : tellFailure({ code, message: '', ...(hint !== null && { hint }) })
+})
+const keys = computed(() => {
+  const failed = failureOf(props.hops)
+  return failed && changedKeyOf(failed)
 })
 /** Steps of which nothing is known on any hop are left out. */
 const steps = computed(() => (props.hops[0]?.cells ?? []).map(({ step }, at) => ({ step, at })).filter(({ at }) => props.hops.some(({ cells }) => cells[at]?.state !== 'none')))
@@ -48,12 +53,17 @@ async function retry(): Promise<void> {
           <th scope="row">{{ t(`hosts.steps.${step}`) }}</th>
           <td v-for="hop of hops" :key="hop.name" :class="hop.cells[at]?.state">
             <!-- Facts, in the words of whoever met them. -->
-            <ul><li v-for="(said, each) of hop.cells[at]?.said" :key="each" lang="en" :class="{ warning: !said.ok && said.code === null && said.hint !== null }"><component :is="said.ok ? CircleCheck : said.code === null ? TriangleAlert : SquareX" v-if="said.ok || said.code !== null || said.hint !== null" :size="13" aria-hidden="true" />{{ said.text }} <template v-if="said.code === null">{{ said.hint }}</template></li></ul>
+            <ul><li v-for="(said, each) of hop.cells[at]?.said" :key="each" :lang="changedKeyOf(said) ? undefined : 'en'" :class="{ warning: !said.ok && said.code === null && said.hint !== null }"><component :is="said.ok ? CircleCheck : said.code === null ? TriangleAlert : SquareX" v-if="said.ok || said.code !== null || said.hint !== null" :size="13" aria-hidden="true" />{{ changedKeyOf(said) ? t('hosts.page.keys.changed') : said.text }} <template v-if="said.code === null">{{ said.hint }}</template></li></ul>
             <span v-if="hop.cells[at]?.state === 'untried'" class="faint">{{ t('hosts.page.untried') }}</span>
           </td>
         </tr>
       </tbody>
     </table>
+    <dl v-if="keys" class="keys">
+      <dt>{{ t('hosts.page.keys.shown') }}</dt><dd class="mono shown">{{ keys.shown }}</dd>
+      <dt>{{ t('hosts.page.keys.known') }}</dt><dd class="mono">{{ keys.known }}</dd>
+      <dt>{{ t('hosts.page.keys.where') }}</dt><dd lang="en">{{ keys.where }}</dd>
+    </dl>
     <p v-if="failure" class="todo"><b>{{ t('hosts.page.todo') }}</b> {{ failure.hint }} <small v-if="failure.detail" lang="en">{{ failure.detail }}</small></p>
     <div class="acts">
       <Button v-if="state !== 'reached'" size="s" @press="retry"><template #icon><RotateCw :size="13" aria-hidden="true" /></template>{{ t(state === 'idle' ? 'hosts.page.connect' : 'hosts.page.retry') }}</Button>
@@ -83,6 +93,10 @@ li svg { position: absolute; top: 3px; left: 0; color: var(--state-ok); }
 .failed { background: var(--state-lost-soft); }
 .failed li { color: var(--state-lost); font-weight: var(--weight-medium); }
 .failed svg { color: inherit; }
+.keys { display: grid; grid-template-columns: 120px minmax(0, 1fr); align-items: baseline; row-gap: var(--space-2); margin: 0; padding: var(--space-3); border: 1px solid var(--line); border-radius: var(--radius-m); background: var(--surface-2); overflow-wrap: anywhere; }
+.keys dt { color: var(--text-2); }
+.keys .mono { font-size: var(--text-l); }
+.shown { color: var(--state-lost); }
 .acts { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2); }
 .zone { display: flex; align-items: center; gap: var(--space-2); margin-left: auto; }
 .zone > :last-child { width: 180px; }

@@ -66,6 +66,12 @@ export function hopsOf(names: readonly string[], ways: readonly HostWay[]): read
 export const failureOf = (hops: readonly Hop[]): ReachStep<string> | null =>
   hops.flatMap(({ cells }) => cells.flatMap(({ said }) => said)).find(({ code }) => code !== null) ?? null
 
+/** Returns the parts of a step that reports a changed key, to be set one below the other; null for any other step. */
+export function changedKeyOf({ code, text }: ReachStep<string>): { readonly known: string; readonly where: string; readonly shown: string } | null {
+  const [, known, where = '', shown = ''] = /Known: (.+?) \((.+)\)\. Shown: (.+)\.$/.exec(text) ?? []
+  return code === 'host-key-changed' && known !== undefined ? { known, where, shown } : null
+}
+
 /** The same as text, for a ticket or a colleague. Steps hold names, addresses and paths, and no secrets. */
 export function reportOf(hops: readonly Hop[]): string {
   const lines = hops.flatMap(({ name, cells }) => [name, ...cells.flatMap(({ step, said, state }) => (state === 'untried' ? [`  - ${step}: not tried`] : said.map(({ ok, text }) => `  ${ok ? '+' : 'x'} ${step}: ${text}`)))])

@@ -3,13 +3,15 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CircleCheck, CircleDashed, CircleX, MessageCircleQuestion, Plus, X } from 'lucide-vue-next'
+import { PORT_MAX, PORT_MIN } from '../../../../contract/fields'
 import { useConsole, useHosts, useRequest } from '../../composables'
 import { Button, Field, IconButton, Spinner, TextInput } from '../../ui'
 import { crowd, membersAt, withHosts, type ChosenHost } from './hosts'
 
-const props = defineProps<{ nodes: number; tolerated: number; error: string | null; /** They are being set up, or were. */ underWay: boolean; busy: boolean }>()
+const props = defineProps<{ nodes: number; tolerated: number; error: string | null; isPortWrong: boolean; /** They are being set up, or were. */ underWay: boolean; busy: boolean }>()
 const chosen = defineModel<readonly ChosenHost[]>({ required: true })
 const config = defineModel<string>('config', { required: true })
+const port = defineModel<string>('port', { required: true })
 const SUGGESTIONS_MAX = 12
 const TYPING_PAUSE_MS = 400
 const ICONS = { waiting: CircleDashed, asking: MessageCircleQuestion, connecting: Spinner, entering: Spinner, ready: CircleCheck, failed: CircleX } as const
@@ -49,19 +51,22 @@ defineExpose({ take })
       </div>
     </template>
     <table v-if="chosen.length">
-      <thead><tr><th scope="col">{{ t('hosts.form.columns.host') }}</th><th scope="col">{{ t('hosts.form.columns.members') }}</th><th scope="col">{{ t(`hosts.form.columns.${underWay ? 'state' : 'address'}`) }}</th><th v-if="!busy" /></tr></thead>
+      <thead><tr><th scope="col">{{ t('hosts.form.columns.host') }}</th><th scope="col">{{ t('hosts.form.columns.members') }}</th><th v-if="underWay" scope="col">{{ t('hosts.form.columns.state') }}</th><th v-if="!busy" scope="col">{{ t('hosts.form.columns.address') }}</th><th v-if="!busy" /></tr></thead>
       <tbody>
         <tr v-for="({ name, address }, at) of chosen" :key="name">
           <th scope="row">{{ name }}</th>
           <td>{{ membersAt(at, chosen.length, nodes).join(', ') || t('hosts.form.nothing') }}</td>
           <td v-if="underWay"><span class="state" :class="hosts.stateOf(name)"><component :is="ICONS[hosts.stateOf(name)]" :size="14" aria-hidden="true" />{{ t(`hosts.states.${hosts.stateOf(name)}`) }}</span></td>
-          <td v-else><TextInput :model-value="address" mono :label="t('hosts.form.addressOf', { host: name })" :placeholder="t('hosts.form.sameAddress')" :maxlength="253" @update:model-value="setAddress(name, $event)" /></td>
+          <td v-if="!busy"><TextInput :model-value="address" mono :label="t('hosts.form.addressOf', { host: name })" :placeholder="t('hosts.form.sameAddress')" :maxlength="253" @update:model-value="setAddress(name, $event)" /></td>
           <td v-if="!busy" class="remove"><IconButton size="s" :label="t('hosts.form.remove', { host: name })" @press="remove(name)"><X :size="13" /></IconButton></td>
         </tr>
       </tbody>
     </table>
     <p v-if="crowded !== null" class="crowded">{{ t('hosts.form.crowded', { host: chosen[0]?.name ?? '', n: crowded, nodes }) }}</p>
-    <details v-if="!busy">
+    <Field v-if="!busy" inline :label="t('hosts.form.port')" :hint="t('hosts.form.portHint')" :error="isPortWrong ? t('hosts.form.portWrong', { min: PORT_MIN, max: PORT_MAX }) : null">
+      <TextInput v-model="port" class="port" mono inputmode="numeric" :placeholder="t('hosts.form.anyPort')" :maxlength="5" />
+    </Field>
+    <details v-show="!busy">
       <summary>{{ t('hosts.form.config') }}</summary>
       <Field class="path" :label="t('hosts.form.path')" :hint="t('hosts.form.configHint')" :error="known.failure.value?.message ?? null"><TextInput v-model="config" mono placeholder="~/.ssh/config" :maxlength="1024" /></Field>
     </details>
@@ -78,10 +83,11 @@ table { width: 100%; border: 1px solid var(--line); border-radius: var(--radius-
 th, td { height: 36px; padding: 0 var(--space-3); text-align: left; }
 thead th { height: 26px; color: var(--text-3); font-size: var(--text-s); font-weight: var(--weight-medium); }
 tbody > tr > * { border-top: 1px solid var(--line); }
-.state { display: inline-flex; align-items: center; gap: 6px; color: var(--text-2); }
+.state { display: flex; align-items: center; gap: 6px; color: var(--text-2); }
 .ready > :first-child { color: var(--state-ok); } .asking { color: var(--text-1); font-weight: var(--weight-medium); } .failed { color: var(--state-lost); }
 .remove { width: 1px; padding-left: 0; padding-right: var(--space-2); }
 .crowded { color: var(--state-risk); font-size: var(--text-s); }
 summary { width: fit-content; color: var(--text-2); font-weight: var(--weight-medium); cursor: pointer; }
+.port { width: 104px; }
 .path { padding-top: var(--space-2); }
 </style>

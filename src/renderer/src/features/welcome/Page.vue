@@ -11,7 +11,7 @@ import { changedOptions, PROTOCOL_NAMES, PROTOCOLS } from '../../../../core/prot
 import { useClusters, useConsole, useEngines, useFailure, useToasts } from '../../composables'
 import { Button, FailureNotice, Field, Segmented, TextInput } from '../../ui'
 import HostFields from './HostFields.vue'
-import type { ChosenHost } from './hosts'
+import { portIn, type ChosenHost } from './hosts'
 import ProtocolOptions from './ProtocolOptions.vue'
 import QuorumDrawing from './QuorumDrawing.vue'
 
@@ -47,6 +47,9 @@ const nameError = computed(() => (name.value.trim() === '' ? t('welcome.nameMiss
 const hosts = shallowRef<readonly ChosenHost[]>([])
 const hostFields = useTemplateRef<{ take(): void }>('hostFields')
 const sshConfig = ref('')
+const port = ref('')
+const isPortWrong = ref(false)
+watch(port, () => (isPortWrong.value = false))
 const hostsMissing = ref(false)
 watch(hosts, ({ length }) => {
   hostsMissing.value &&= length === 0
@@ -54,10 +57,10 @@ watch(hosts, ({ length }) => {
   // Each host gets a voter, where that many make a group.
   if (length > size.value && chosen.value.sizes.includes(length)) size.value = length
 })
-const whereTo = computed(() => (isThere.value ? { hosts: hosts.value.map(({ name: host, address }) => ({ name: host, ...(address.trim() !== '' && { address: address.trim() }) })), ...(sshConfig.value.trim() !== '' && { sshConfig: sshConfig.value.trim() }) } : {}))
+const whereTo = computed(() => (isThere.value ? { hosts: hosts.value.map(({ name: host, address }) => ({ name: host, ...(address.trim() !== '' && { address: address.trim() }) })), ...portIn(port.value), ...(sshConfig.value.trim() !== '' && { sshConfig: sshConfig.value.trim() }) } : {}))
 const notice = useTemplateRef<{ $el: HTMLElement }>('notice')
 // The form grows above it when its fields come back.
-watch(notice, (shown) => shown?.$el.scrollIntoView({ block: 'nearest' }))
+watch(notice, (shown) => shown?.$el.scrollIntoView({ block: 'center' }))
 const busy = ref(false)
 const failure = shallowRef<Failure | null>(null)
 
@@ -65,7 +68,8 @@ async function start(): Promise<void> {
   if (nameError.value || busy.value) return
   hostFields.value?.take()
   hostsMissing.value = isThere.value && hosts.value.length === 0
-  if (hostsMissing.value) return
+  isPortWrong.value = isThere.value && portIn(port.value) === null
+  if (hostsMissing.value || isPortWrong.value) return
   busy.value = true
   failure.value = null
   const from = router.currentRoute.value.path
@@ -108,8 +112,8 @@ const startText = computed(() => {
           <Segmented v-model="place" :label="t('hosts.form.where')" :disabled="busy" :options="[{ value: 'here', text: t('hosts.form.here') }, { value: 'there', text: t('hosts.form.there') }]" />
         </Field>
         <HostFields
-          v-if="isThere" ref="hostFields" v-model="hosts" v-model:config="sshConfig" :nodes="size" :tolerated="chosen.mayLie ? Math.floor((size - 1) / 3) : Math.floor((size - 1) / 2)"
-          :error="hostsMissing ? t('hosts.form.missing') : null" :under-way="busy || failure !== null" :busy="busy"
+          v-if="isThere" ref="hostFields" v-model="hosts" v-model:config="sshConfig" v-model:port="port" :nodes="size" :tolerated="chosen.mayLie ? Math.floor((size - 1) / 3) : Math.floor((size - 1) / 2)"
+          :error="hostsMissing ? t('hosts.form.missing') : null" :is-port-wrong="isPortWrong" :under-way="busy || failure !== null" :busy="busy"
         />
         <Field :label="t('welcome.local.protocol')" :hint="t(`welcome.local.protocols.${protocol}`)">
           <Segmented v-model="protocol" :label="t('welcome.local.protocol')" :options="PROTOCOL_NAMES.map((value) => ({ value, text: PROTOCOLS[value].title }))" />
@@ -132,6 +136,11 @@ const startText = computed(() => {
         <p class="text">{{ t('welcome.attach.text', { engines: engines.map(({ name }) => name).join(', ') }) }}</p>
         <div class="foot"><Button size="l" @press="router.push('/attach')">{{ t('welcome.attach.action') }}</Button></div>
       </section>
+      <section class="way">
+        <h2>{{ t('hosts.takeUp.title') }}</h2>
+        <p class="text">{{ t('hosts.takeUp.text') }}</p>
+        <div class="foot"><Button size="l" @press="router.push('/take-up')">{{ t('hosts.takeUp.title') }}</Button></div>
+      </section>
     </div>
   </div>
 </template>
@@ -141,9 +150,9 @@ const startText = computed(() => {
 .head { display: grid; gap: var(--space-2); max-width: 64ch; }
 .head h1 { font-size: var(--figure-l); line-height: 1.25; letter-spacing: -0.018em; text-wrap: balance; }
 .head p { color: var(--text-2); font-size: var(--text-l); }
-.ways { display: grid; grid-template-columns: 3fr 2fr; gap: var(--space-4); align-items: stretch; }
+.ways { display: grid; grid-template-columns: 3fr 2fr; grid-template-rows: auto 1fr; gap: var(--space-4); align-items: start; }
 .way { display: flex; flex-direction: column; gap: var(--space-3); padding: var(--space-5); border: 1px solid var(--line); border-radius: var(--radius-l); background: var(--surface-2); }
-.first { border-color: var(--line-strong); }
+.first { grid-row: span 2; border-color: var(--line-strong); }
 .intro { display: flex; gap: var(--space-4); align-items: center; justify-content: space-between; }
 .words { display: grid; gap: var(--space-2); }
 .drawing { margin: -6px 0; }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { crowd, membersAt, withHosts } from './hosts'
+import { crowd, membersAt, portIn, withHosts } from './hosts'
 
 const names = (typed: string): string[] => withHosts([{ name: 'db1', address: '10.0.0.5' }], typed).map(({ name }) => name)
 
@@ -10,3 +10,5 @@ it('keeps what was chosen of a host that is named again', () => expect(withHosts
 it('deals the members out in turn', () => expect([0, 1].map((at) => membersAt(at, 2, 3))).toEqual([['n1', 'n3'], ['n2']]))
 it.each([[3, 3, 1, null], [2, 3, 1, 2], [3, 5, 2, null], [1, 1, 0, null], [0, 3, 1, null]])('%i hosts for %i voters of which %i may fail: %j too many on one', (hosts, nodes, tolerated, expected) =>
   expect(crowd(hosts, nodes, tolerated)).toBe(expected))
+
+it('takes a port that needs no root, or none', () => expect([' ', '7400', '80', '65536', '74x'].map(portIn)).toEqual([{}, { port: 7_400 }, null, null, null]))

@@ -1,4 +1,5 @@
 /** The hosts that a new cluster is to run on, as the form holds them. Pure. */
+import { PORT_MAX, PORT_MIN } from '../../../../contract/fields'
 
 export interface ChosenHost {
   readonly name: string
@@ -28,4 +29,11 @@ export const membersAt = (at: number, hosts: number, nodes: number): readonly st
 export function crowd(hosts: number, nodes: number, tolerated: number): number | null {
   const most = hosts === 0 ? 0 : membersAt(0, hosts, nodes).length
   return nodes > 1 && most > tolerated ? most : null
+}
+
+/** Reads the field for the port, which may be empty. Returns null if members cannot listen on such a port. */
+export function portIn(typed: string): { readonly port?: number } | null {
+  if (typed.trim() === '') return {}
+  const port = Number(typed)
+  return Number.isInteger(port) && port >= PORT_MIN && port <= PORT_MAX ? { port } : null
 }

@@ -48,7 +48,7 @@ export default {
   'no-ssh': { text: 'No SSH server answered there.', hint: 'Check the port, and try again in a moment.' },
   'no-common-algorithm': { text: 'The SSH server offers no algorithm that is safe to use.', hint: 'Update the SSH server on that host.' },
   'host-unknown': { text: 'The key of this host is not known.', hint: 'Compare it with what the owner of the host tells you, then connect once with ssh.' },
-  'host-key-changed': { text: 'The host shows another key than before.', hint: 'Ask the owner of the host. Somebody may be listening in.' },
+  'host-key-changed': { text: 'The host key has changed.', hint: 'Ask the owner of the host. Somebody may be listening in. Only if the new key is right, remove the old line from known_hosts.' },
   'host-key-revoked': { text: 'The key of this host was revoked.', hint: 'Do not connect. Ask the owner of the host.' },
   'login-rejected': { text: 'The host did not let you in.', hint: 'Check the user, and that your key is known there.' },
   'needs-system-ssh': { text: 'Only the program ssh can reach this host, and it cannot be used here.', hint: 'Install the client of OpenSSH. On Windows, add an entry for the host that uses ProxyJump and a plain key.' },

@@ -18,6 +18,7 @@ export default {
       direct: 'direct', observed: 'observed through it', network: '{received} in, {sent} out', space: '{used} of {total}',
       clock: { ahead: 'Its clock is {span} ahead of this one, give or take {unsure}.', behind: 'Its clock is {span} behind this one, give or take {unsure}.', same: 'Its clock shows the same time as this one, give or take {unsure}.' },
       note: 'Read every 5 s over SSH, without an agent. Disk: the one with the home folder.',
+      keys: { changed: 'The key has changed. No login was tried.', shown: 'Shown now', known: 'Known', where: 'Known from' },
       why: 'Why?', todo: 'What to do:', untried: 'Not tried', retry: 'Try again', connect: 'Connect', copy: 'Copy the steps', notTried: 'The host was not tried',
     },
     newKey: {
@@ -38,12 +39,19 @@ export default {
       where: '{option} in {file}, line {line}', refuse: 'Do not run', run: 'Run, from now on',
     },
     touch: { title: 'Touch your security key', text: '{host} waits for it.', hide: 'Hide' },
+    newNode: { host: 'Host of the new node', add: 'As ssh knows it. Empty: the host with the fewest members.', replace: 'As ssh knows it. Empty: the host of the member that goes.' },
+    takeUp: {
+      title: 'Take up a cluster', text: 'A cluster that another Quorate console started on your hosts, even if that console is lost. Its members keep running.',
+      hostHint: 'Any host of the cluster, as ssh knows it. More than half of its hosts have to let you in.', name: 'Name of the cluster', nameHint: 'Needed only if the host runs several.',
+      go: 'Take up', done: '{name} was taken up', failed: 'The cluster was not taken up',
+    },
     form: {
       where: 'Runs on', here: 'This computer', there: 'Other hosts',
       title: 'Start a cluster on your hosts', text: 'Over SSH, into one folder of your home there, without root. It goes on when Quorate is closed.',
       defaultName: 'Cluster', hosts: 'Hosts', add: 'Add', hint: 'As ssh knows them; several are separated by commas.', missing: 'At least one host is needed.', known: 'From your SSH configuration', others: '{n} more; type to find it | {n} more; type to find them',
       columns: { host: 'Host', members: 'Runs', address: 'Address among the hosts', state: 'State' }, addressOf: 'Address of {host} among the hosts', sameAddress: 'as for SSH', remove: 'Remove {host}', nothing: 'nothing',
       crowded: 'Losing {host} stops writes: it runs {n} of {nodes} voters.',
+      port: 'Port on each host', portHint: 'Further members on a host get the following ports.', anyPort: 'any free', portWrong: 'A port is a number from {min} to {max}.',
       config: 'Another SSH configuration', path: 'Path of the file', configHint: 'As ssh -F takes it. The cluster remembers it.',
       start: 'Start a {n}-node cluster there', starting: 'Setting up the hosts', startingHint: 'A host that is new to Quorate gets less than 1 MB, or about 50 MB if it has no Node. You may leave this page.', failed: 'The cluster was not created',
     },

@@ -50,7 +50,7 @@ export default {
   'no-ssh': { text: '该地址没有 SSH 服务响应。', hint: '请检查端口，稍后再试。' },
   'no-common-algorithm': { text: 'SSH 服务器没有提供可安全使用的算法。', hint: '请更新该主机的 SSH 服务器。' },
   'host-unknown': { text: '该主机的密钥未知。', hint: '请与主机所有者核对指纹，然后用 ssh 连接一次。' },
-  'host-key-changed': { text: '该主机的密钥与以前不同。', hint: '请询问主机所有者，可能有人在窃听。' },
+  'host-key-changed': { text: '该主机的密钥与以前不同。', hint: '请询问主机所有者，可能有人在窃听。仅在确认新密钥正确后，才从 known_hosts 中删除旧的那一行。' },
   'host-key-revoked': { text: '该主机的密钥已被吊销。', hint: '请不要连接，并询问主机所有者。' },
   'login-rejected': { text: '该主机拒绝了登录。', hint: '请检查用户名，并确认主机上已有您的密钥。' },
   'needs-system-ssh': { text: '只有 ssh 程序能连接该主机，而此处无法使用它。', hint: '请安装 OpenSSH 客户端。在 Windows 上，请为该主机添加使用 ProxyJump 和普通密钥的配置。' },

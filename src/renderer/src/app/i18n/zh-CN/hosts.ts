@@ -18,6 +18,7 @@ export default {
       direct: '直接', observed: '经由它观察', network: '接收 {received}，发送 {sent}', space: '已用 {used}，共 {total}',
       clock: { ahead: '其时钟比本机快 {span}，误差 {unsure}。', behind: '其时钟比本机慢 {span}，误差 {unsure}。', same: '其时钟与本机一致，误差 {unsure}。' },
       note: '每 5 秒经由 SSH 读取，无需代理程序。磁盘：用户目录所在的磁盘。',
+      keys: { changed: '密钥已改变，未尝试登录。', shown: '现在出示的', known: '已知的', where: '记录于' },
       why: '原因', todo: '处理办法：', untried: '未尝试', retry: '重试', connect: '连接', copy: '复制步骤', notTried: '未尝试连接主机',
     },
     newKey: {
@@ -38,12 +39,19 @@ export default {
       where: '{option}，位于 {file} 第 {line} 行', refuse: '不运行', run: '运行，今后不再询问',
     },
     touch: { title: '请触碰您的安全密钥', text: '{host} 正在等待。', hide: '隐藏' },
+    newNode: { host: '新节点的主机', add: '与 ssh 使用的名称相同。留空：成员最少的主机。', replace: '与 ssh 使用的名称相同。留空：被接替成员所在的主机。' },
+    takeUp: {
+      title: '接管集群', text: '接管由另一个 Quorate 控制台在您的主机上启动的集群，即使该控制台已丢失。其成员继续运行。',
+      hostHint: '集群的任意一台主机，与 ssh 使用的名称相同。您需要能登录其超过半数的主机。', name: '集群名称', nameHint: '仅当该主机运行多个集群时才需要。',
+      go: '接管', done: '已接管 {name}', failed: '集群未能接管',
+    },
     form: {
       where: '运行于', here: '这台计算机', there: '其他主机',
       title: '在您的主机上启动集群', text: '经由 SSH，只使用那里用户目录中的一个文件夹，无需 root。关闭 Quorate 后集群继续运行。',
       defaultName: '集群', hosts: '主机', add: '添加', hint: '与 ssh 使用的名称相同；多个主机以逗号分隔。', missing: '至少需要一台主机。', known: '来自您的 SSH 配置', others: '另有 {n} 台，输入以查找',
       columns: { host: '主机', members: '运行', address: '主机之间的地址', state: '状态' }, addressOf: '{host} 在主机之间的地址', sameAddress: '与 SSH 相同', remove: '移除 {host}', nothing: '无',
       crowded: '失去 {host} 就会停止写入：它运行 {nodes} 个投票成员中的 {n} 个。',
+      port: '每台主机上的端口', portHint: '同一主机上的其他成员依次使用后续端口。', anyPort: '自动选择', portWrong: '端口应为 {min} 到 {max} 之间的数字。',
       config: '其他 SSH 配置', path: '文件路径', configHint: '与 ssh -F 相同。集群会记住它。',
       start: '在那里启动 {n} 节点集群', starting: '正在准备主机', startingHint: '首次使用的主机会收到不到 1 MB 的数据；若没有 Node，则约 50 MB。您可以离开此页面。', failed: '集群未能创建',
     },
