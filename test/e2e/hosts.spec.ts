@@ -3,11 +3,13 @@ import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs
 import path from 'node:path'
 import type { Page } from '@playwright/test'
 import { expect, test } from './support'
-import { startSshHost, type SshHost } from './support/ssh-host'
+import { createWithOlderRelease, startSshHost, type SshHost } from './support/ssh-host'
 import { goTo, inBothThemes, sentence } from './support/story'
 
 const PASSWORD = 'correct horse'
 const OTHER_KEY = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'A'.repeat(43)}`
+/** Below the ports that Quorate and the system choose, and another one for each run. */
+const PORT = 10_400 + 3 * (process.pid % 500)
 let host: SshHost
 test.beforeEach(async () => { host = await startSshHost(PASSWORD) })
 test.afterEach(() => host.close())
@@ -30,6 +32,7 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await page.getByRole('textbox', { name: 'Path of the file' }).fill(host.config)
   await page.getByRole('group', { name: 'From your SSH configuration' }).getByRole('button', { name: 'db1' }).click()
   await expect(page.getByText('Losing db1 stops writes: it runs 3 of 3 voters.')).toBeVisible()
+  await page.getByLabel('Port on each host').fill(String(host.port))
   await inBothThemes(page, `hosts-form-${transport}`)
   await page.getByRole('button', { name: 'Start a 3-node cluster there' }).click()
 
@@ -54,10 +57,20 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await password.fill(PASSWORD)
   await password.press('Enter')
 
+  await expect(page.getByText(`Port ${host.port} on db1 is in use by process ${process.pid}`)).toBeVisible({ timeout: 30_000 })
+  await page.getByLabel('Port on each host').fill(String(PORT))
+  await page.getByRole('button', { name: 'Start a 3-node cluster there' }).click()
   await expect(sentence(page)).toContainText('Quorate', { timeout: 60_000 })
   await goTo(page, 'Lab')
-  await expect(page.getByRole('row', { name: /^n1/ })).toContainText(/db1:\d+/)
+  await expect(page.getByRole('row', { name: /^n3/ })).toContainText(`db1:${PORT + 2}`)
+  await page.getByRole('button', { name: 'Add a node…' }).click()
+  const adding = page.getByRole('alertdialog')
+  await adding.getByLabel('Host of the new node').fill('db2')
+  await adding.getByRole('button', { name: /^Add/ }).click()
+  await page.getByRole('dialog', { name: 'Is this really db2?' }).getByRole('button', { name: 'Do not connect' }).click()
+  await expect(adding).toContainText('No node was added.')
   await inBothThemes(page, `hosts-lab-${transport}`)
+  await adding.getByRole('button', { name: 'Cancel' }).click()
   expect(existsSync(path.join(host.home, '.quorate'))).toBe(true)
 
   await page.getByRole('navigation', { name: 'Clusters' }).getByRole('link', { name: 'Hosts' }).click()
@@ -67,14 +80,14 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await row.getByRole('button', { name: 'Why?' }).click({ timeout: 30_000 })
   await expect(page.getByText('check the port, and that the SSH server runs')).toBeVisible()
   await inBothThemes(page, `hosts-page-${transport}`)
-  const knownHosts = path.join(path.dirname(host.config), 'known_hosts')
-  const known = readFileSync(knownHosts, 'utf8')
-  writeFileSync(knownHosts, known.replace(/ .*/, ` ${OTHER_KEY}`))
+  const known = readFileSync(host.knownHosts, 'utf8')
+  writeFileSync(host.knownHosts, known.replace(/ .*/, ` ${OTHER_KEY}`))
   await host.away(false)
   await page.getByRole('button', { name: 'Try again' }).click()
-  await expect(page.getByText('db1 shows another key than before').first()).toContainText(`${knownHosts}, line 1`)
-  await expect(page.getByRole('button', { name: /trust/i })).toHaveCount(0)
-  writeFileSync(knownHosts, known)
+  await expect(page.getByRole('main').getByRole('definition')).toHaveText([/^ssh-rsa SHA256:/, /^ssh-ed25519 SHA256:/, `${host.knownHosts}, line 1`])
+  await expect(page.getByRole('button', { name: /trust|connect/i })).toHaveCount(0)
+  await inBothThemes(page, `hosts-changed-key-${transport}`)
+  writeFileSync(host.knownHosts, known)
   await page.getByRole('button', { name: 'Try again' }).click()
   await expect(row).toContainText('Connected', { timeout: 30_000 })
   await expect(page.getByText('(not post-quantum), cipher')).toBeVisible()
@@ -83,17 +96,17 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await removeCluster(page)
 })
 
-test('a host behind a command is asked about once, and reached by the system\'s ssh', async ({ quorate }) => {
+test('a host behind a command is asked about once, and reached by the system\'s ssh; its cluster is taken up and upgraded', async ({ quorate }) => {
   test.setTimeout(240_000)
   const { page, transport } = quorate
-  const [, port = ''] = /Port (\d+)/.exec(readFileSync(host.config, 'utf8')) ?? []
-  const command = `"${process.execPath}" -e "const s = require('net').connect(${port}, '127.0.0.1'); process.stdin.pipe(s).pipe(process.stdout)"`
+  await createWithOlderRelease(host, 'Cluster')
+  const command = `"${process.execPath}" -e "const s = require('net').connect(${host.port}, '127.0.0.1'); process.stdin.pipe(s).pipe(process.stdout)"`
   appendFileSync(host.config, `  ProxyCommand ${command}\n`)
-  await page.getByRole('radio', { name: 'Other hosts' }).click()
-  await page.getByText('Another SSH configuration').click()
-  await page.getByRole('textbox', { name: 'Path of the file' }).fill(host.config)
-  await page.getByRole('group', { name: 'From your SSH configuration' }).getByRole('button', { name: 'db1' }).click()
-  await page.getByRole('button', { name: 'Start a 3-node cluster there' }).click()
+  await page.getByRole('button', { name: 'Take up a cluster' }).click()
+  await page.getByRole('textbox', { name: 'Host', exact: true }).fill('db1')
+  await page.getByLabel('Another SSH configuration').fill(host.config)
+  await inBothThemes(page, `hosts-take-up-${transport}`)
+  await page.getByRole('button', { name: 'Take up', exact: true }).click()
 
   const dialog = page.getByRole('dialog')
   await expect(dialog.getByText(command)).toBeVisible()
@@ -109,5 +122,10 @@ test('a host behind a command is asked about once, and reached by the system\'s 
   await password.press('Enter')
   await expect(sentence(page)).toContainText('Quorate', { timeout: 60_000 })
   await goTo(page, 'Lab')
+  await expect(page.getByText('n1, n2, n3: started by an older version of Quorate.')).toBeVisible()
+  await inBothThemes(page, `hosts-upgrade-${transport}`)
+  await page.getByRole('button', { name: 'Upgrade' }).click()
+  await expect(page.getByText('Upgrading the members: done', { exact: true })).toBeVisible({ timeout: 60_000 })
+  await expect(page.getByText('started by an older version')).toBeHidden()
   await removeCluster(page)
 })

@@ -22,7 +22,7 @@ test('a narrow window shows every page without sideways scrolling', async ({ quo
   await startLocalCluster(page)
   const base = /#(\/clusters\/[^/]+)/.exec(page.url())?.[1] ?? ''
   await page.setViewportSize({ width: WIDTH, height: HEIGHT })
-  for (const place of ['/', '/welcome', '/attach', '/hosts', '/settings', '/simulator', ...CLUSTER_PAGES.map((name) => `${base}/${name}`)]) {
+  for (const place of ['/', '/welcome', '/attach', '/take-up', '/hosts', '/settings', '/simulator', ...CLUSTER_PAGES.map((name) => `${base}/${name}`)]) {
     await page.evaluate((hash) => { location.hash = hash }, `#${place}`)
     await expect(page.locator('main')).not.toBeEmpty()
     await expect(page.locator('main [aria-busy="true"]')).toHaveCount(0)

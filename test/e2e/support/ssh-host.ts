@@ -1,20 +1,26 @@
 /** An SSH server that any user can start: it lets one user in by password, and runs commands with a home folder of its own. */
-import { spawn } from 'node:child_process'
+import { execFile, spawn } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { appendFileSync, cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import type { AddressInfo } from 'node:net'
 import path from 'node:path'
+import { promisify } from 'node:util'
 import ssh2 from 'ssh2'
-import { temporaryFolder } from './places'
+import { root, temporaryFolder } from './places'
 
 export interface SshHost {
-  /** For `ssh -F`. It knows the host as `db1`, and no key of it. */
+  /** For `ssh -F`. It knows the host as `db1` and as `db2`, and no key of it. */
   readonly config: string
   readonly home: string
+  readonly port: number
+  readonly knownHosts: string
   /** Ends every connection and takes no new one; or listens again. */
   away(isAway: boolean): Promise<void>
   close(): Promise<void>
 }
+
+/** A user who needs no password. */
+const DEPLOYER = 'deploy'
 
 export async function startSshHost(password: string): Promise<SshHost> {
   const folder = temporaryFolder('ssh')
@@ -25,7 +31,7 @@ export async function startSshHost(password: string): Promise<SshHost> {
   const server = new ssh2.Server({ hostKeys: [privateKey] }, (client) => {
     clients.add(client)
     client.on('error', () => undefined).on('close', () => clients.delete(client))
-    client.on('authentication', (login) => (login.method === 'password' && login.password === password ? login.accept() : login.reject(['password'])))
+    client.on('authentication', (login) => (login.username === DEPLOYER || (login.method === 'password' && login.password === password) ? login.accept() : login.reject(['password'])))
     client.on('session', (accept) => accept().on('exec', (start, _reject, { command }) => {
       const channel = start()
       const child = spawn('/bin/sh', ['-c', command], { cwd: home, env: { ...process.env, HOME: home, SSH_CONNECTION: '127.0.0.1 1 127.0.0.1 22' } })
@@ -48,7 +54,10 @@ export async function startSshHost(password: string): Promise<SshHost> {
   await listen(0)
   const { port } = server.address() as AddressInfo
   const config = path.join(folder, 'ssh_config')
-  writeFileSync(config, `Host db1
+  writeFileSync(config, `Host db2
+  HostKeyAlias db2
+  User other
+Host db1 db2
   HostName 127.0.0.1
   Port ${port}
   User ops
@@ -58,5 +67,17 @@ export async function startSshHost(password: string): Promise<SshHost> {
   GlobalKnownHostsFile /dev/null
   StrictHostKeyChecking ask
 `)
-  return { config, home, away: (isAway) => (isAway ? stop() : listen(port)), close: stop }
+  return { config, home, port, knownHosts: path.join(folder, 'known_hosts'), away: (isAway) => (isAway ? stop() : listen(port)), close: stop }
+}
+
+/** Leaves a cluster on the host, made by the command line of an earlier release with data and known hosts of its own. */
+export async function createWithOlderRelease(host: SshHost, name: string): Promise<void> {
+  const folder = temporaryFolder('older')
+  const at = (file: string): string => path.join(folder, file)
+  cpSync(path.join(root, 'out/main'), at('out/main'), { recursive: true })
+  symlinkSync(path.join(root, 'node_modules'), at('node_modules'))
+  appendFileSync(at('out/main/agent.js'), '\n// The release before.\n')
+  writeFileSync(at('package.json'), '{"type":"module","version":"0.0.1"}')
+  writeFileSync(at('ssh_config'), `User ${DEPLOYER}\nUserKnownHostsFile ${at('known_hosts')}\nInclude ${host.config}\n`)
+  await promisify(execFile)(process.execPath, [at('out/main/cli.js'), 'cluster', 'create', name, '--nodes', '3', '--hosts', 'db1', '--accept-new', '--ssh-config', at('ssh_config'), '--data', at('data')])
 }
