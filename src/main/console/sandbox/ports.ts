@@ -4,12 +4,16 @@ import { PORT_MAX } from '../../../contract/fields'
 import type { HostCode } from '../hosts'
 import type { ClusterFile, ClusterFileMember, HostOf, Placed } from './cluster-file'
 
+/** 0.0.0.0 and :: in their usual spellings. */
+const ALL_ADDRESSES = /^(::ffff:)?[0.:]+$/i
+
 /**
  * Returns any free port, unless the cluster has a fixed one: then that one, or the next that none of its members has on the same host.
  * @param clusters all of this console: a stopped member does not listen, and needs its port again
  */
 export async function choosePort(member: Placed, cluster: Pick<ClusterFile, 'port' | 'nodes'>, clusters: readonly ClusterFile[], hostOf: HostOf): Promise<Result<number, HostCode>> {
   const host = hostOf(member)
+  if (ALL_ADDRESSES.test(host.address)) return fail('start-failed', `${host.address} means all addresses of ${host.name}.`, 'Name the one address that the hosts use among themselves.')
   if (cluster.port === undefined) return host.freePort(new Set([cluster, ...clusters].flatMap(({ nodes }) => nodes.map(({ port }) => port))))
   let { port } = cluster
   const hasPort = (each: ClusterFileMember): boolean => each.port === port && hostOf(each).address === host.address
