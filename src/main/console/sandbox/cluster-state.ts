@@ -2,10 +2,16 @@
 import type { NodeObservation } from '../../../core/observation'
 import { optionsOf } from '../../../core/protocols'
 import type { FaultInForce, SandboxNode, SandboxState } from '../../../contract/sandbox'
-import type { Cluster } from './cluster'
+import type { Runner } from '../operations'
 import { CLIENT_KEY_FILE, CREDENTIALS_FILE } from './credentials'
 import type { Node } from './node'
 import { timingOf } from './node-start'
+import type { OwnedCluster } from './owner'
+
+interface Described extends OwnedCluster, Pick<SandboxState, 'phase'> {
+  readonly operations: Runner
+  observation(nodeId: string): NodeObservation | undefined
+}
 
 export const isSilent = (observation: NodeObservation | undefined): boolean => observation?.reachability === 'timeout'
 
@@ -13,7 +19,7 @@ export const isSilent = (observation: NodeObservation | undefined): boolean => o
 const asHeard = (node: SandboxNode, last: NodeObservation | undefined): SandboxNode =>
   (node.host !== undefined && node.state === 'running' && isSilent(last) ? { ...node, state: 'unknown', reason: `It does not answer. ${node.host} may be down or out of reach.` } : node)
 
-export function describeCluster(cluster: Cluster, nodes: readonly Node[], faults: readonly FaultInForce[]): SandboxState {
+export function describeCluster(cluster: Described, nodes: readonly Node[], faults: readonly FaultInForce[]): SandboxState {
   const { file, phase, options: { home } } = cluster
   const { clusterId, protocol, options, clientKey, proofs = [] } = file
   const sshConfig = file.nodes.find(({ host }) => host?.config !== undefined)?.host?.config

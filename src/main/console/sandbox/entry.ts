@@ -1,11 +1,11 @@
 /** What the domain keeps of each cluster. */
 import type { Result } from '../../../core/base'
+import type { HostCode } from '../hosts'
 import { orAfter } from '../time/or-after'
 import type { Cluster } from './cluster'
 import type { Copies } from './copies'
 import { SANDBOX_LIMITS } from './limits'
 import type { Load } from './load'
-import type { LifeCode } from './node'
 
 export interface Entry {
   readonly cluster: Cluster
@@ -22,7 +22,7 @@ export interface Entry {
   /** This console has just made it, or has taken it up: until it is started no other one has changed it. */
   isNew: boolean
   /** The last write of its file. */
-  writing: Promise<Result<null, LifeCode>>
+  writing: Promise<Result<null, HostCode>>
 }
 
 /** Resolves once the other consoles can see what was changed, or after a while. */

@@ -6,9 +6,8 @@ import type { Log } from '../../../contract/ports'
 import type { Result } from '../../../core/base'
 import type { MemberKind } from '../../../core/machine'
 import type { NodeObservation } from '../../../core/observation'
-import type { Folder, Host } from '../hosts'
+import type { Folder, Host, HostCode } from '../hosts'
 import type { ClusterFile, HostOf } from './cluster-file'
-import type { LifeCode } from './node'
 
 export interface SandboxOptions {
   /** Holds one folder for each cluster. */
@@ -38,7 +37,7 @@ export interface ClusterOptions {
   /** Nodes came or went, or are members of another kind: the file is to be written. */
   readonly onNodes: () => void
   /** Writes the file as it is now. */
-  readonly write: () => Promise<Result<null, LifeCode>>
+  readonly write: () => Promise<Result<null, HostCode>>
   /** Takes over what another console has made of the cluster. Returns whether there was anything. */
   readonly follow: () => Promise<boolean>
   /** Resolves once the other consoles can see what was changed, or after a while. */
@@ -72,4 +71,10 @@ export interface NodeOptions {
   readonly mayReturn: () => Promise<boolean>
   /** Where the members of the cluster are now; asked for at every start. */
   readonly addresses: () => readonly PeerAddress[]
+}
+
+export interface OwnedCluster {
+  /** As it is now; `options.file` is how it was found. */
+  readonly file: ClusterFile
+  readonly options: ClusterOptions
 }

@@ -372,8 +372,8 @@ export class Sandbox {
    * One write after the other: they share a temporary file, and the last word has to stand. `change` says whether there is anything to write. What is only
    * learnt from the members (`isOwn` false) every console learns by itself.
    */
-  private write(entry: Entry, change: () => boolean, isOwn = entry.cluster.operations.refusal !== null): Promise<Result<null, LifeCode>> {
-    const written = entry.writing.then(async (): Promise<Result<null, LifeCode>> => {
+  private write(entry: Entry, change: () => boolean, isOwn = entry.cluster.operations.refusal !== null): Entry['writing'] {
+    const written = entry.writing.then(async () => {
       const { file } = entry.cluster
       const { clusterId } = file
       const ran = this.running.has(clusterId)
