@@ -2,7 +2,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { openTestNetwork, startTestServer } from '../../../test/integration/support/ssh-server'
 import { value } from '../../../test/integration/support/console'
-import { fail } from '../../core/base'
+import { fail, ok } from '../../core/base'
 import { SSH_LIMITS } from './limits'
 import { Network } from './network'
 import { NOBODY } from './open'
@@ -46,4 +46,12 @@ it('hosts that are wanted at once are looked up in turn', async () => {
   for (const name of ['db1', 'db2', 'db3']) void network.connect(name)
   await vi.advanceTimersByTimeAsync(SSH_LIMITS.turnEveryMs)
   expect(resolve.mock.calls).toEqual([['db1'], ['db2']])
+})
+
+it('a name with another HostKeyAlias does not get the open connection to the same address', async () => {
+  const { settings } = await startTestServer()
+  const network = new Network({ config: null, questions: NOBODY, resolve: async (name) => ok(name === 'db1' ? settings : { ...settings, name, hostKeyAlias: name }) })
+  onTestFinished(() => network.close())
+  value(await network.connect('db1'))
+  expect(await network.connect('db2')).toMatchObject({ error: { code: 'host-unknown' } })
 })

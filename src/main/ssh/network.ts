@@ -204,7 +204,9 @@ function whatNeedsSystemSsh({ proxyCommand, needsSystemSsh }: HostSettings, via:
   return needsSystemSsh ?? (needsCertificate && process.platform !== 'win32' ? 'a certificate authority in known_hosts' : null)
 }
 
-const keyOf = ({ user, address, port, proxyCommand }: HostSettings, via: readonly string[]): string => JSON.stringify([user, address, port, via, proxyCommand])
+/** Two names share a connection only if the same known keys would be asked about the host. */
+const keyOf = ({ user, address, port, proxyCommand, hostKeyAlias, userKnownHostsFiles, globalKnownHostsFiles }: HostSettings, via: readonly string[]): string =>
+  JSON.stringify([user, address, port, via, proxyCommand, hostKeyAlias, userKnownHostsFiles, globalKnownHostsFiles])
 
 const circle = ({ name }: HostSettings): ReturnType<typeof fail<ReachCode>> => fail('config-unreadable', `The way to ${name} leads in a circle.`, 'Correct ProxyJump in your SSH configuration.')
 
