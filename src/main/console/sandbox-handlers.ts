@@ -42,11 +42,13 @@ const nameTaken = (name: string) => fail('name-taken', `A cluster is called ${na
 export async function startTelling(clusterId: string, options: Pick<SandboxHandlersOptions, 'sandbox' | 'registry' | 'notices' | 'onEvent' | 'nowMs'>): Promise<void> {
   const { sandbox, registry, notices, onEvent, nowMs } = options
   const cluster = registry.get(clusterId)?.name ?? clusterId
+  const found = sandbox.cluster(clusterId)
+  const ranAlready = found?.members.every(({ nodeId }) => found.node(nodeId)?.isUnseen)
   const started = await sandbox.start(clusterId)
   const id = `sandbox-not-started-${clusterId}`
   if (started.ok) {
     notices.withdraw(id)
-    onEvent(consoleEvent('operation-cluster-started', 'event.cluster-started', { atMs: nowMs(), clusterId }, { cluster }))
+    if (!ranAlready) onEvent(consoleEvent('operation-cluster-started', 'event.cluster-started', { atMs: nowMs(), clusterId }, { cluster }))
   } else notices.raise(id, 'warning', 'notice.sandbox-not-started', { cluster, reason: started.error.message })
 }
 

@@ -48,6 +48,9 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
     await untilState(client, clusterId, 'quorate')
     const away = { clusterId, fromMs, toMs: value(await client.call('system.status', {})).startedAtMs }
     await until('the election that no console saw', TIMEOUT_MS, async () => (await eventsOf(client, { ...away, kinds: ['leader-elected'] })).some(({ nodeId }) => nodeId !== leader))
+    const { changes } = value(await client.call('history.recording', { clusterId, fromMs, toMs: Date.now(), changesMax: 1_000 }))
+    expect(changes.map(({ reachability }) => reachability)).not.toContain('stopped')
+    expect(await eventsOf(client, { clusterId, fromMs, kinds: ['operation-cluster-started'] })).toEqual([])
     expect(agents()).toEqual(before)
     expect((await stateOf(client, clusterId)).nodes).toMatchObject(HOSTS.map((host) => ({ host, state: 'running' })))
     const held = value(await store.get('who', TIMEOUT_MS))

@@ -27,6 +27,8 @@ type Intent = 'run' | 'look' | 'stop' | 'kill'
 export class Node {
   readonly nodeId: string
   readonly port: number
+  /** It was left running on its host, and this console has not got there yet. */
+  isUnseen: boolean
   private readonly options: NodeOptions
   /** As it was started last; before that, as it would be. */
   private startedWith: NodeStart
@@ -57,6 +59,7 @@ export class Node {
     this.nodeId = this.startedWith.nodeId
     this.port = this.startedWith.listen.port
     this.changedAtMs = options.nowMs()
+    this.isUnseen = options.wasRunning && this.goesOn
   }
 
   get state(): NodeProcessState {
@@ -220,6 +223,7 @@ export class Node {
   }
 
   private become(state: NodeProcessState, why: string | null): void {
+    this.isUnseen = false
     if (state === this.current && why === this.why) return
     if (state !== this.current) this.changedAtMs = this.options.nowMs()
     this.current = state

@@ -138,7 +138,8 @@ export class NodePoll {
 
   private tellAbsence(): void {
     const { node, onObservation } = this.options
-    if (node.state === 'starting') onObservation(silentObservation(this.about(), 'unknown', node.reason ?? 'The process is starting.'))
+    if (node.isUnseen) onObservation(silentObservation(this.about(), 'unknown', 'The console is connecting to its host.'))
+    else if (node.state === 'starting') onObservation(silentObservation(this.about(), 'unknown', node.reason ?? 'The process is starting.'))
     else if (node.state === 'stopped') onObservation(silentObservation(this.about(), 'stopped', node.reason ?? 'The process was stopped.'))
     else if (node.state === 'damaged') onObservation(silentObservation(this.about(), 'damaged', node.reason ?? 'Its log is damaged.'))
     else onObservation(silentObservation(this.about(), 'ended', node.reason ?? 'The process was killed.'))
