@@ -91,6 +91,8 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await page.getByRole('button', { name: 'Try again' }).click()
   await expect(row).toContainText('Connected', { timeout: 30_000 })
   await expect(page.getByText('(not post-quantum), cipher')).toBeVisible()
+  await expect(page.getByRole('slider', { name: 'In use' })).toHaveAttribute('aria-valuetext', /Memory\D+\d+ %/)
+  await inBothThemes(page, `hosts-history-${transport}`)
   await page.goBack()
 
   await removeCluster(page)

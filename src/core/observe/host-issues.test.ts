@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest'
 import { DEFAULT_THRESHOLDS, hostIssuesOf, say, type HostWord } from './index'
 
-const WELL: HostWord = { name: 'db1', answers: true, diskShare: 0.5, clock: { aheadMs: 3, uncertaintyMs: 5 } }
+const WELL: HostWord = { name: 'db1', answers: true, diskShare: 0.5, memoryShare: 0.94, cpuShare: 0.94, clock: { aheadMs: 3, uncertaintyMs: 5 } }
 
 it.each<[string, Partial<HostWord>, readonly string[]]>([
   ['is well', {}, []],
   ['has not said anything yet', { diskShare: null, clock: null }, []],
   ['fell silent with a full disk', { answers: false, diskShare: 0.956 }, ['db1 does not answer over SSH.', 'The disk of db1 is 95 % full; the limit is 90 %.']],
+  ['is short of memory and processor time', { memoryShare: 0.97, cpuShare: 1 }, ['db1 uses 97 % of its memory; the limit is 95 %.', 'db1 uses 100 % of its CPU; the limit is 95 %.']],
   ['has a clock that is behind', { clock: { aheadMs: -2_000, uncertaintyMs: 20 } }, ['The clock of db1 is 2 s behind this one; the limit is 500 ms.']],
   ['is so far away that its clock may be right', { clock: { aheadMs: 2_000, uncertaintyMs: 1_900 } }, []],
 ])('a host that %s', (_what, change, said) => {

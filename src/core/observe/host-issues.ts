@@ -8,12 +8,22 @@ export interface HostWord {
   readonly answers: boolean
   /** Null: not known. */
   readonly diskShare: number | null
+  readonly memoryShare: number | null
+  readonly cpuShare: number | null
   readonly clock: { readonly aheadMs: number; readonly uncertaintyMs: number } | null
 }
 
+/** What a host can run out of. */
+const SHARES = [
+  { code: 'host-disk', figure: 'diskShare', threshold: 'hostDiskShare', cause: 'cause.disk-fills', advice: 'advice.free-disk' },
+  { code: 'host-memory', figure: 'memoryShare', threshold: 'hostMemoryShare', cause: 'cause.host-busy', advice: 'advice.relieve-host' },
+  { code: 'host-cpu', figure: 'cpuShare', threshold: 'hostCpuShare', cause: 'cause.host-busy', advice: 'advice.relieve-host' },
+] as const
+
 /** A host that has fallen silent keeps its issues: silence is no recovery. */
-export function hostIssuesOf(clusterId: string, hosts: readonly HostWord[], { hostDiskShare, hostClockMs }: Thresholds): HealthIssue[] {
-  return hosts.flatMap(({ name, answers, diskShare, clock }): HealthIssue[] => {
+export function hostIssuesOf(clusterId: string, hosts: readonly HostWord[], thresholds: Thresholds): HealthIssue[] {
+  const { hostClockMs } = thresholds
+  return hosts.flatMap(({ name, answers, clock, ...shares }): HealthIssue[] => {
     const found: HealthIssue[] = []
     if (!answers) {
       found.push({
@@ -21,11 +31,12 @@ export function hostIssuesOf(clusterId: string, hosts: readonly HostWord[], { ho
         sentence: sentence('issue.host-away', { name }), cause: 'cause.tunnel', advice: 'advice.see-hosts',
       })
     }
-    if (diskShare !== null && diskShare >= hostDiskShare) {
+    for (const { code, figure, threshold, cause, advice } of SHARES) {
+      const [value, limit] = [shares[figure], thresholds[threshold]]
+      if (value === null || value < limit) continue
       found.push({
-        key: `host-disk:${name}`, code: 'host-disk', severity: 'warning', clusterId, by: [name],
-        sentence: sentence('issue.host-disk', { name, share: Math.floor(diskShare * 100), limit: Math.round(hostDiskShare * 100) }),
-        cause: 'cause.disk-fills', advice: 'advice.free-disk', measure: { value: diskShare, limit: hostDiskShare, unit: 'share' },
+        key: `${code}:${name}`, code, severity: 'warning', clusterId, by: [name], cause, advice, measure: { value, limit, unit: 'share' },
+        sentence: sentence(`issue.${code}`, { name, share: Math.floor(value * 100), limit: Math.round(limit * 100) }),
       })
     }
     const offMs = clock === null ? 0 : Math.abs(clock.aheadMs)

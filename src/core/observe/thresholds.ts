@@ -7,6 +7,8 @@ export const DEFAULT_THRESHOLDS: Thresholds = {
   lowAvailabilityShare: 0.7,
   lagEntries: 1_000,
   hostDiskShare: 0.9,
+  hostMemoryShare: 0.95,
+  hostCpuShare: 0.95,
   hostClockMs: 500,
 }
 

@@ -113,7 +113,7 @@ export interface LogPositions {
 
 export type IssueCode =
   | 'data-lost' | 'node-failed' | 'member-damaged' | 'link-failed' | 'high-latency' | 'low-availability' | 'no-leader' | 'members-disagree'
-  | 'quorum-at-risk' | 'quorum-lost' | 'replication-lag' | 'engine-alarm' | 'misbehaviour' | 'host-away' | 'host-disk' | 'host-clock'
+  | 'quorum-at-risk' | 'quorum-lost' | 'replication-lag' | 'engine-alarm' | 'misbehaviour' | 'host-away' | 'host-disk' | 'host-memory' | 'host-cpu' | 'host-clock'
 
 export type Severity = 'info' | 'warning' | 'critical'
 
@@ -142,8 +142,10 @@ export interface Thresholds {
   /** Share of members answering below which availability is low. */
   readonly lowAvailabilityShare: number
   readonly lagEntries: number
-  /** Share of a host's disk that is in use. */
+  /** Shares of a host's disk, memory and processor time that may be in use. */
   readonly hostDiskShare: number
+  readonly hostMemoryShare: number
+  readonly hostCpuShare: number
   /** How far the clock of a host may differ from the console's. */
   readonly hostClockMs: number
 }

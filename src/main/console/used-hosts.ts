@@ -5,7 +5,7 @@ import { HOST_ASKED_EVERY_MS, HOST_SILENT_AFTER_MS, type KnownHost, type UsedHos
 import type { SandboxState } from '../../contract/sandbox'
 import type { Settings } from '../../contract/system'
 import { shareOf, type HostFigures } from '../../core/host'
-import { knownOr, unknown, type ExpectedMember } from '../../core/observation'
+import { knownOr, type ExpectedMember } from '../../core/observation'
 import type { HostWord } from '../../core/observe'
 import { lookUp, stepOf, takeTurns, type Network } from '../ssh'
 import { HostReader } from './hosts'
@@ -91,7 +91,8 @@ export class UsedHosts {
   wordsOn(clusterId: string): readonly HostWord[] {
     const used = [...this.entries.values()].filter(({ place }) => !place.isIdle && place.runs.some((each) => each.clusterId === clusterId))
     return used.map(({ place: { name }, reader: { figures, silentForMs } }) => ({
-      name, answers: silentForMs <= HOST_SILENT_AFTER_MS, diskShare: knownOr(shareOf(figures?.disk ?? unknown('unreachable')), null), clock: knownOr(figures?.clock ?? unknown('unreachable'), null),
+      name, answers: silentForMs <= HOST_SILENT_AFTER_MS, clock: figures && knownOr(figures.clock, null),
+      diskShare: figures && knownOr(shareOf(figures.disk), null), memoryShare: figures && knownOr(shareOf(figures.memory), null), cpuShare: figures && knownOr(figures.cpuShare, null),
     }))
   }
 

@@ -27,6 +27,8 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
   // Its members are told as failed, too.
   rule('host-away', 5_000, 5_000, false),
   rule('host-disk', 5_000, 60_000, true, { value: DEFAULT_THRESHOLDS.hostDiskShare, unit: 'share' }),
+  rule('host-memory', 60_000, 60_000, true, { value: DEFAULT_THRESHOLDS.hostMemoryShare, unit: 'share' }),
+  rule('host-cpu', 300_000, 60_000, false, { value: DEFAULT_THRESHOLDS.hostCpuShare, unit: 'share' }),
   rule('host-clock', 15_000, 60_000, true, { value: DEFAULT_THRESHOLDS.hostClockMs, unit: 'ms' }),
 ]
 
@@ -68,6 +70,8 @@ export function thresholdsOf(rules: readonly AlertRule[], base: Thresholds = DEF
     lowAvailabilityShare: limit('low-availability', base.lowAvailabilityShare),
     lagEntries: limit('replication-lag', base.lagEntries),
     hostDiskShare: limit('host-disk', base.hostDiskShare),
+    hostMemoryShare: limit('host-memory', base.hostMemoryShare),
+    hostCpuShare: limit('host-cpu', base.hostCpuShare),
     hostClockMs: limit('host-clock', base.hostClockMs),
   }
 }

@@ -32,7 +32,11 @@ const crosshair = useCrosshair()
 const colours = useThemeTokens(root)
 const reading = ref(false)
 
-const ceilingNow = (): number => niceCeiling(Math.max(props.ceilingAtLeast ?? 0, highestOf(props.series, props.fromMs, props.toMs) * 1.05))
+function ceilingNow(): number {
+  const highest = highestOf(props.series, props.fromMs, props.toMs)
+  // A share of 100 % needs no room above it.
+  return niceCeiling(highest <= (props.ceilingAtLeast ?? 0) ? props.ceilingAtLeast ?? 0 : highest * 1.05)
+}
 /** Frozen while the chart is read. */
 const scale = ref({ fromMs: props.fromMs, toMs: props.toMs, ceiling: ceilingNow() })
 watch([() => props.series, () => props.fromMs, () => props.toMs, () => props.ceilingAtLeast, reading], () => {

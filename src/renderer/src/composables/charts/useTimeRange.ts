@@ -4,6 +4,9 @@ import { useClusters } from '../clusters/clusters'
 import { useTime } from '../time/time'
 import { rangeAround, type TimeRange } from './range'
 
+/** The stretches that a user can choose, in minutes. */
+export const SPANS_MIN = [5, 15, 60, 360, 1440] as const
+
 export function useTimeRange(spanMs: MaybeRefOrGetter<number>, clusterId: string): Readonly<ShallowRef<TimeRange>> {
   const time = useTime()
   const clusters = useClusters()

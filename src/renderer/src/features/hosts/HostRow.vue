@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** One host: its state in words, the way there, what runs on it and how it fares. Opened, it tells each step of the way. */
+/** One host: its state in words, the way there, what runs on it and how it fares. Opened, it tells each step of the way, and shows its history. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ChevronRight } from 'lucide-vue-next'
@@ -7,6 +7,7 @@ import type { UsedHost } from '../../../../contract/hosts'
 import { isUnknown, unknown } from '../../../../core/observation'
 import { useClusters, useFormat, useHosts, useTime } from '../../composables'
 import { Figure, Sparkline, StateMark } from '../../ui'
+import HostCharts from './HostCharts.vue'
 import { failureOf, hopsOf, type HostState } from './model'
 import ShareBar from './ShareBar.vue'
 import WayTable from './WayTable.vue'
@@ -65,7 +66,7 @@ const clock = computed(() => {
     <td class="network" :title="network.title"><Figure :label="t('hosts.page.columns.network')" :value="network.value" /></td>
     <td class="clock" :title="clock.title" :class="{ off: clock.isOff }"><Figure :label="t('hosts.page.columns.clock')" :value="clock.value" /></td>
   </tr>
-  <tr v-if="opened"><td :colspan="columns" class="steps"><WayTable :host="host" :hops="hops" :state="state" /></td></tr>
+  <tr v-if="opened"><td :colspan="columns" class="steps"><WayTable :host="host" :hops="hops" :state="state" /><HostCharts :name="host.name" /></td></tr>
 </template>
 
 <style scoped>

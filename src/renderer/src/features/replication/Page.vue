@@ -5,11 +5,11 @@ import { useI18n } from 'vue-i18n'
 import { DEFAULT_THRESHOLDS } from '../../../../core/observe'
 import { useClusterMoment, useDerivation, useFailure, useTime } from '../../composables'
 import { provideCrosshair } from '../../composables/charts/useCrosshair'
-import { useTimeRange } from '../../composables/charts/useTimeRange'
+import { useSeries } from '../../composables/charts/useSeries'
+import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
 import { Button, EmptyState, FailureNotice, LoadingState, Segmented } from '../../ui'
 import FollowerPanel from './FollowerPanel.vue'
 import { chartedOf, CHARTS_MAX, followersOf, LAG_METRICS, linesOf, type LagUnit } from './model'
-import { useLagHistory } from './useLagHistory'
 
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
@@ -19,11 +19,10 @@ const derivation = useDerivation(() => props.clusterId)
 const { status, failure: momentFailure } = useClusterMoment(() => props.clusterId)
 provideCrosshair()
 
-const SPANS_MIN = [5, 15, 60, 360, 1440] as const
 const spanMs = ref<number>(SPANS_MIN[0] * 60_000)
 const unit = ref<LagUnit>('entries')
 const range = useTimeRange(spanMs, props.clusterId)
-const history = useLagHistory(props.clusterId, computed(() => LAG_METRICS[unit.value]), range)
+const history = useSeries(props.clusterId, computed(() => [LAG_METRICS[unit.value]]), range)
 
 const members = computed(() => derivation.value?.topology.nodes ?? [])
 const nameOf = (id: string): string => members.value.find((node) => node.id === id)?.name ?? id

@@ -14,6 +14,10 @@ export default {
       states: { reached: 'Connected', connecting: 'Connecting', asking: 'Waits for your answer', silent: 'No answer for {span}', failed: 'Not reached', idle: 'Not connected' },
       zone: 'Zone', zoneOf: 'Zone of {host}', zoneHint: 'rack b', zoneNotKept: 'The zone was not saved', noZone: 'No zone', count: '{n} host | {n} hosts', stops: 'Losing this zone stops writes of {names}', spare: 'Every cluster can lose this zone',
       load: 'Load {load} on {cores} cores, over a minute', transport: 'Connection made by {transport}',
+      charts: {
+        title: 'History of {name}', none: 'Nothing was recorded in this time.', use: 'In use', network: 'Network', 'host-cpu-share': 'CPU', 'host-memory-share': 'Memory', 'host-disk-share': 'Disk',
+        'host-received-per-second': 'Received', 'host-sent-per-second': 'Sent', 'host-load': 'Load average', 'host-clock-ms': 'Clock offset, ahead or behind',
+      },
       cpuTrend: 'CPU over the last {span}',
       direct: 'direct', observed: 'observed through it', network: '{received} in, {sent} out', space: '{used} of {total}',
       clock: { ahead: 'Its clock is {span} ahead of this one, give or take {unsure}.', behind: 'Its clock is {span} behind this one, give or take {unsure}.', same: 'Its clock shows the same time as this one, give or take {unsure}.' },

@@ -14,6 +14,10 @@ export default {
       states: { reached: '已连接', connecting: '正在连接', asking: '等待您的回答', silent: '已 {span} 无应答', failed: '未连接', idle: '未连接' },
       zone: '区域', zoneOf: '{host} 的区域', zoneHint: '机架 b', zoneNotKept: '区域未保存', noZone: '未指定区域', count: '{n} 台主机', stops: '失去此区域会停止 {names} 的写入', spare: '每个集群都能承受失去此区域',
       load: '一分钟平均负载 {load}，共 {cores} 核', transport: '连接方式：{transport}',
+      charts: {
+        title: '{name} 的历史', none: '这段时间没有记录。', use: '使用率', network: '网络', 'host-cpu-share': 'CPU', 'host-memory-share': '内存', 'host-disk-share': '磁盘',
+        'host-received-per-second': '接收', 'host-sent-per-second': '发送', 'host-load': '平均负载', 'host-clock-ms': '时钟偏差（超前或落后）',
+      },
       cpuTrend: '最近 {span}的 CPU',
       direct: '直接', observed: '经由它观察', network: '接收 {received}，发送 {sent}', space: '已用 {used}，共 {total}',
       clock: { ahead: '其时钟比本机快 {span}，误差 {unsure}。', behind: '其时钟比本机慢 {span}，误差 {unsure}。', same: '其时钟与本机一致，误差 {unsure}。' },
