@@ -20,6 +20,9 @@ export interface DesktopRun {
   close(): Promise<void>
 }
 
+/** Without a graphics card, painting directly is cheaper than imitating one. */
+export const WITHOUT_GPU = ['--disable-gpu', '--disable-software-rasterizer']
+
 const withoutUndefined = (environment: NodeJS.ProcessEnv): Record<string, string> =>
   Object.fromEntries(Object.entries(environment).filter((entry): entry is [string, string] => entry[1] !== undefined))
 
@@ -31,7 +34,7 @@ export async function launchDesktop(options: DesktopOptions = {}): Promise<Deskt
     cwd: root,
     // Playwright switches it off by default; root has none.
     chromiumSandbox: !isRoot,
-    args: [root, '--data', dataDirectory, ...(options.firstCluster === true ? [] : ['--no-sandbox-cluster']), ...(options.arguments ?? [])],
+    args: [root, ...WITHOUT_GPU, '--data', dataDirectory, ...(options.firstCluster === true ? [] : ['--no-sandbox-cluster']), ...(options.arguments ?? [])],
     env: { ...withoutUndefined(process.env), ...options.environment },
   })
   const page = await app.firstWindow()

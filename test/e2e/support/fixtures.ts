@@ -1,6 +1,6 @@
 import { test as base, chromium } from '@playwright/test'
 import type { Browser, ElectronApplication, Page } from '@playwright/test'
-import { launchDesktop } from './desktop'
+import { launchDesktop, WITHOUT_GPU } from './desktop'
 import { launchServe } from './serve'
 import { temporaryFolder } from './places'
 
@@ -38,9 +38,9 @@ const WINDOW = { width: 1360, height: 860 }
 
 let browser: Promise<Browser> | null = null
 
-/** Each story has a context of its own in it; it ends with the worker. Without a graphics card, painting directly is cheaper than imitating one. */
+/** Each story has a context of its own in it; it ends with the worker. */
 export const sharedBrowser = (): Promise<Browser> =>
-  (browser ??= chromium.launch({ executablePath: CHROMIUM, chromiumSandbox: process.getuid?.() !== 0, args: ['--disable-gpu', '--disable-software-rasterizer'] }))
+  (browser ??= chromium.launch({ executablePath: CHROMIUM, chromiumSandbox: process.getuid?.() !== 0, args: WITHOUT_GPU }))
 
 async function openInWindow(dataDirectory: string, firstCluster: boolean): Promise<Opened> {
   return launchDesktop({ dataDirectory, firstCluster })
