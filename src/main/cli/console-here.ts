@@ -8,8 +8,8 @@ import { clientOver, type ConsoleClient } from '../../wire/client'
 import { connectToConsole } from '../console/command-socket'
 import { childProcesses } from '../console/hosts'
 import { readClusterFiles } from '../console/sandbox/cluster-file'
-import { createConsole, type Notification } from '../console/service'
-import { builtPlaces } from '../serve'
+import type { Notification } from '../console/service'
+import { builtPlaces } from '../serve/places'
 import { readVersion } from '../serve/version'
 import { attendConsole } from './attend'
 
@@ -35,6 +35,8 @@ export async function openHere(options: HereOptions): Promise<Result<Reached>> {
   if (places === null) return fail('not-built', 'The build is missing: no agent.js was found.', 'Run `npm run build`.')
   const { agentEntry } = places
   const programs = path.dirname(agentEntry)
+  // Most commands talk to a console that runs already, and need not load one.
+  const { createConsole } = await import('../console/service')
   const opened = await createConsole({
     ...options, version: readVersion(programs), transport: 'loopback', forkAgent: childProcesses({ agentEntry, log: options.log }), programs,
     secrets: MEMORY_ONLY, nativeBinding: nativeBinding(), firstCluster: false, nowMs: Date.now,

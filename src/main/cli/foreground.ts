@@ -1,7 +1,6 @@
 /** A console in this terminal, until it is told to stop. */
 import type { Log } from '../../contract/ports'
 import { connectToConsole } from '../console/command-socket'
-import { runServe } from '../serve'
 import { attended, nativeBinding, openHere } from './console-here'
 import { EXIT } from './exit-codes'
 import { failed, type Outcome } from './outcome'
@@ -24,6 +23,7 @@ const logTo = (terminal: Terminal): Log => ({
 
 export async function serveHere(request: ServeRequest, terminal: Terminal): Promise<Outcome> {
   const { dataDirectory, port, firstCluster } = request
+  const { runServe } = await import('../serve')
   const started = await runServe({ dataDirectory, port, firstCluster, version: terminal.version, log: logTo(terminal),
     nativeBinding: nativeBinding() })
   if (!started.ok) return failed(started.error)

@@ -1,2 +1,1 @@
-export { builtPlaces } from './places'
 export { runServe } from './run-serve'
