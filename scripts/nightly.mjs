@@ -6,12 +6,15 @@ import { ensureNode } from './setup/node.mjs'
 import { inRoot } from './setup/places.mjs'
 import { say } from './setup/say.mjs'
 
-const vitest = (file) => [inRoot('node_modules', 'vitest', 'vitest.mjs'), 'run', file]
+const vitest = (...files) => [inRoot('node_modules', 'vitest', 'vitest.mjs'), 'run', ...files]
 
 /** A new part is a line here: what Node runs, and the environment that makes it long. */
 const PARTS = {
   damage: { argv: vitest('test/integration/damage.test.ts'), env: { DAMAGE_CASES: '1000' } },
   crashes: { argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '500' } },
+  kills: { argv: vitest('test/integration/history-crash.test.ts', 'test/integration/wal-release.test.ts'), env: { KILLS: '100' } },
+  histories: { argv: vitest('test/integration/histories.test.ts'), env: { HISTORY_ROUNDS: '3' } },
+  strangers: { argv: vitest('test/integration/strangers'), env: { STRANGERS_SECONDS: '600' } },
   hosts: { argv: vitest('test/integration/hosts/histories.test.ts'), env: { HOSTS_ROUNDS: '20' } },
   'known-hosts': { argv: vitest('src/main/ssh/known-hosts/remember.test.ts'), env: { KNOWN_HOSTS_KILLS: '200' } },
   rekey: { argv: vitest('src/main/ssh/transport/rekey.test.ts'), env: { REKEY_MEBIBYTES: '3200' } },

@@ -13,10 +13,13 @@ const seconds = (sinceMs) => `${((Date.now() - sinceMs) / 1000).toFixed(0)} s`
 /** Seeds beside those of the tests, about 25 s of one core for each protocol: always the same, so that a failure is one of the change at hand. */
 const CAMPAIGN = { firstSeed: 1_000_000, seeds: { raft: 250, paxos: 150, pbft: 50 } }
 
+/** Real clusters get the processor first, then unit tests, some of which have deadlines, then what only computes. */
+const NICE = { unit: 10, computing: 19 }
+
 /** One program whose exit code is the result. */
 async function check(name, command, args) {
   const startedAt = Date.now()
-  const { code, text } = await run(command, args, { cwd: inRoot(), isPolite: true })
+  const { code, text } = await run(command, args, { cwd: inRoot(), nice: NICE.computing })
   if (code !== 0) console.log(text.trimEnd())
   say.done(`${code === 0 ? 'passed' : 'FAILED'}: ${name} (${seconds(startedAt)})`)
   return code === 0 ? { passed: 1, failed: 0, skipped: 0 } : { passed: 0, failed: 1, skipped: 0 }
@@ -30,13 +33,13 @@ function vitestCounts(report, exitCode) {
   return { passed: numPassedTests, failed, skipped: numPendingTests + numTodoTests }
 }
 
-/** `isPolite`: what it prints is shown in the end, and only if something failed. */
-async function vitest(name, projects, isPolite = false) {
+/** With `nice`, what it prints is shown in the end, and only if something failed. */
+async function vitest(name, projects, nice) {
   const report = results(`${name}.json`)
   rmSync(report, { force: true })
   const args = [inRoot('node_modules', 'vitest', 'vitest.mjs'), 'run', ...projects.map((project) => `--project=${project}`), '--reporter=default', '--reporter=json', `--outputFile.json=${report}`]
-  if (!isPolite) return vitestCounts(report, await runInForeground(process.execPath, args, { cwd: inRoot() }))
-  const { code, text } = await run(process.execPath, args, { cwd: inRoot(), isPolite })
+  if (nice === undefined) return vitestCounts(report, await runInForeground(process.execPath, args, { cwd: inRoot() }))
+  const { code, text } = await run(process.execPath, args, { cwd: inRoot(), nice })
   if (code !== 0) console.log(text.trimEnd())
   return vitestCounts(report, code)
 }
@@ -67,10 +70,13 @@ async function runAll() {
     await part('Lint and types', async () => Promise.all(['house', 'types', 'lint'].map((name) => check(name, 'npm', ['run', '--silent', name]))))
     await part('Campaigns of the simulator', () => Promise.all(Object.entries(CAMPAIGN.seeds).map(campaign)))
   }
-  const simulating = () => part('Simulator', () => vitest('simulation', ['simulation'], true))
+  const simulating = () => part('Simulator', () => vitest('simulation', ['simulation'], NICE.computing))
   const waiting = async () => {
-    await part('Unit, renderer and architecture tests', () => vitest('unit', ['unit', 'mocking', 'renderer', 'architecture']))
-    await part('Integration tests', () => vitest('integration', ['integration', 'together']))
+    await part('Integration tests, side by side', () => vitest('together', ['together']))
+    await Promise.all([
+      part('Integration tests, one at a time', () => vitest('integration', ['integration'])),
+      part('Unit, renderer and architecture tests', () => vitest('unit', ['unit', 'mocking', 'renderer', 'architecture'], NICE.unit)),
+    ])
     await part('End-to-end tests', () => runEndToEnd({ electron, missing, extra: ['--grep-invert=@pictures'] }))
   }
   await Promise.all([checking(), simulating(), waiting()])

@@ -5,12 +5,12 @@ import os from 'node:os'
 const KEPT_BYTES_MAX = 256 * 1024
 const isWindows = process.platform === 'win32'
 
-/** Never rejects: a program that cannot be started ends with code 127. `isPolite`: it takes only the processor time that others leave. */
-export function run(command, args, { cwd, env = process.env, timeoutMs, onText, isPolite = false } = {}) {
+/** Never rejects: a program that cannot be started ends with code 127. `nice`: as for nice(1). */
+export function run(command, args, { cwd, env = process.env, timeoutMs, onText, nice } = {}) {
   return new Promise((resolve) => {
     // npm is a script with an extension on Windows, which only a shell finds.
     const child = spawn(command, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'], shell: isWindows && command === 'npm' })
-    if (isPolite && child.pid !== undefined) os.setPriority(child.pid, os.constants.priority.PRIORITY_LOW)
+    if (nice !== undefined && nice > os.getPriority() && child.pid !== undefined) os.setPriority(child.pid, nice)
     let text = ''
     let timedOut = false
     const take = (chunk) => {

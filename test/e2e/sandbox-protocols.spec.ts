@@ -17,6 +17,8 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   await inBothThemes(page, 'protocols-consensus')
 
   await goTo(page, 'Lab')
+  // The default rate takes both cores of a small machine for signatures.
+  await page.getByRole('spinbutton', { name: 'Operations a second' }).fill('20')
   await page.getByRole('button', { name: 'Start', exact: true }).last().click()
   await page.getByLabel(`Behaviour of ${primary}`).selectOption({ label: 'Equivocates' })
   await expect(page.getByText(`${primary} equivocates`)).toBeVisible()

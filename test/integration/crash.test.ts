@@ -25,7 +25,7 @@ const followsSince = (cluster: ProcessCluster, nodeId: string, epoch: number): P
 })
 
 /** `npm run nightly -- crashes` asks for more. */
-const CYCLES = Number(process.env['CRASHES'] ?? 20)
+const CYCLES = Number(process.env['CRASHES'] ?? 8)
 /** A cycle takes about a third of a second on a quiet machine. */
 const TIMEOUT_MS = 280_000 + 1_000 * CYCLES
 

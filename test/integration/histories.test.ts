@@ -21,6 +21,8 @@ import { until } from './support/until'
 
 const STEP_TIMEOUT_MS = 30_000
 const TIMEOUT_MS = 240_000
+/** How often each kind of fault comes. `npm run nightly -- histories` asks for more. */
+const ROUNDS = Number(process.env['HISTORY_ROUNDS'] ?? 1)
 
 interface Fault {
   readonly name: string
@@ -52,7 +54,6 @@ interface Case {
   readonly name: string
   readonly protocol: ProtocolName
   readonly members: number
-  readonly faults: number
   /** Between one fault and the next step. */
   readonly answers: number
   /** Each client knows one member only. */
@@ -73,10 +74,11 @@ async function chosen(cluster: ProcessCluster, random: Random): Promise<string> 
   return other
 }
 
-async function underFaults(cluster: ProcessCluster, clients: AskingClients, { faults, answers }: Case, random: Random): Promise<string[]> {
+async function underFaults(cluster: ProcessCluster, clients: AskingClients, { answers }: Case, random: Random): Promise<string[]> {
   const told: string[] = []
-  for (let i = 0; i < faults; i++) {
-    const fault = pick(random, KINDS)
+  const left = Array.from({ length: ROUNDS }, () => KINDS).flat()
+  while (left.length > 0) {
+    const fault = present(left.splice(random.integer(0, left.length), 1)[0], 'within the list')
     const victim = await chosen(cluster, random)
     told.push(`${victim} is ${fault.name}`)
     await fault.begin(cluster, victim)
@@ -90,13 +92,13 @@ async function underFaults(cluster: ProcessCluster, clients: AskingClients, { fa
 
 const OFTEN = { snapshotAfterEntries: 400 }
 const CASES: readonly Case[] = [
-  { name: 'raft', protocol: 'raft', members: 3, faults: 12, answers: 150, options: OFTEN },
-  { name: 'raft-pinned', protocol: 'raft', members: 3, faults: 12, answers: 150, isPinned: true, options: { forwarding: true, ...OFTEN } },
-  { name: 'raft-pinned-lease', protocol: 'raft', members: 5, faults: 12, answers: 150, isPinned: true, options: { reads: 'lease', forwarding: true, ...OFTEN } },
-  { name: 'paxos', protocol: 'paxos', members: 3, faults: 12, answers: 150, options: OFTEN },
-  { name: 'paxos-pinned-lease', protocol: 'paxos', members: 3, faults: 12, answers: 150, isPinned: true, options: { reads: 'lease', forwarding: true, ...OFTEN } },
-  { name: 'pbft', protocol: 'pbft', members: 4, faults: 6, answers: 60 },
-  { name: 'pbft-tentative', protocol: 'pbft', members: 4, faults: 6, answers: 60, options: { tentative: true } },
+  { name: 'raft', protocol: 'raft', members: 3, answers: 150, options: OFTEN },
+  { name: 'raft-pinned', protocol: 'raft', members: 3, answers: 150, isPinned: true, options: { forwarding: true, ...OFTEN } },
+  { name: 'raft-pinned-lease', protocol: 'raft', members: 5, answers: 150, isPinned: true, options: { reads: 'lease', forwarding: true, ...OFTEN } },
+  { name: 'paxos', protocol: 'paxos', members: 3, answers: 150, options: OFTEN },
+  { name: 'paxos-pinned-lease', protocol: 'paxos', members: 3, answers: 150, isPinned: true, options: { reads: 'lease', forwarding: true, ...OFTEN } },
+  { name: 'pbft', protocol: 'pbft', members: 4, answers: 60 },
+  { name: 'pbft-tentative', protocol: 'pbft', members: 4, answers: 60, options: { tentative: true } },
 ]
 
 type Drama = (cluster: ProcessCluster, clients: AskingClients, each: Case, random: Random) => Promise<string[]>

@@ -7,7 +7,8 @@ import { seededRandom } from '../../src/core/base'
 import { openHistory, type History } from '../../src/main/console/history'
 import { temporaryFolder } from './support/folders'
 
-const CYCLES = 40
+/** `npm run nightly -- kills` asks for more. */
+const CYCLES = Number(process.env['KILLS'] ?? 12)
 const root = path.resolve(import.meta.dirname, '../..')
 const writer = path.join(root, 'out/test-history/writer.mjs')
 

@@ -12,7 +12,8 @@ import { temporaryFolder } from './support/folders'
 import { until } from './support/until'
 
 const SEGMENT_BYTES = 4096
-const KILLS = 60
+/** `npm run nightly -- kills` asks for more. */
+const KILLS = Number(process.env['KILLS'] ?? 20)
 const root = path.resolve(import.meta.dirname, '../..')
 const writer = path.join(root, 'out/test-wal/writer.mjs')
 

@@ -13,17 +13,14 @@ afterEach(() => { plant(null) })
 
 describe('a simulation', () => {
   it.each(PROTOCOLS)('of %s is the same byte for byte whenever it is run', (protocol) => {
-    const tracesOf = (seed: number): readonly TraceEvent[] => {
+    const runOf = (seed: number) => {
       const events: TraceEvent[] = []
-      new Simulation(drawPlan(protocol, seed), { onEvent: (event) => events.push(event) }).run()
-      return events
+      const { replayHash } = new Simulation(drawPlan(protocol, seed), { onEvent: (event) => events.push(event) }).run()
+      return { replayHash, trace: JSON.stringify(events) }
     }
-    for (const seed of [1, 2, 3]) {
-      expect(JSON.stringify(tracesOf(seed))).toBe(JSON.stringify(tracesOf(seed)))
-      const [one, other] = [new Simulation(drawPlan(protocol, seed)).run(), new Simulation(drawPlan(protocol, seed)).run()]
-      expect(other.replayHash).toBe(one.replayHash)
-    }
-    expect(new Simulation(drawPlan(protocol, 1)).run().replayHash).not.toBe(new Simulation(drawPlan(protocol, 2)).run().replayHash)
+    const runs = [1, 2, 3].map(runOf)
+    expect([1, 2, 3].map(runOf)).toEqual(runs)
+    expect(new Set(runs.map(({ replayHash }) => replayHash)).size).toBe(3)
   })
 
   it('survives a round through JSON, and being watched, without a difference', () => {
@@ -69,6 +66,9 @@ const HANDFUL = [
   'paxos/own-promise-not-heeded',
 ]
 
+/** The search begins at the seed that caught a rare bug last time, and goes round all others. */
+const CAUGHT_BY: Readonly<Record<string, number>> = { 'raft/lease-from-answer': 30, 'paxos/own-promise-not-heeded': 47, 'paxos/adopts-first-reported': 73 }
+
 describe('planted bugs', () => {
   it('have names of their own', () => {
     expect(new Set(PLANTED_BUGS.map((bug) => bug.id)).size).toBe(PLANTED_BUGS.length)
@@ -80,7 +80,7 @@ describe('planted bugs', () => {
     if (bug === undefined) throw new Error(`${id} is no planted bug`)
     plant(id)
     const overrides = bug.profile === undefined ? {} : { profile: bug.profile }
-    const isCaught = Array.from({ length: PLANTED_SEEDS_MAX }, (_, i) => i + 1).some((seed) => runSeed(bug.protocol, seed, overrides, false).violation !== null)
+    const isCaught = Array.from({ length: PLANTED_SEEDS_MAX }, (_, i) => (i + (CAUGHT_BY[id] ?? 1) - 1) % PLANTED_SEEDS_MAX + 1).some((seed) => runSeed(bug.protocol, seed, overrides, false).violation !== null)
     expect(isCaught).toBe(true)
   })
 

@@ -50,7 +50,7 @@ describe('every state of a small cluster', () => {
     isSound(explored)
     expect(explored.met.secondTerm).toBeGreaterThan(0)
   })
-  it('of Paxos: a ballot of everyone, two proposals and a crash', () => isWhole(paxosSubject(), { ...TINY, proposalsMax: 2 }), WHOLE_MS)
+  it('of Paxos: a ballot of everyone, proposals and a crash', () => isWhole(paxosSubject(), { ...TINY, proposalsMax: IS_NIGHT ? 2 : 1 }), WHOLE_MS)
   it('of PBFT: a batch from pre-prepare to execution', () => isSound(explore({ subject: pbftSubject(), scope: { ...TINY, nodes: 4 } })))
 })
 
