@@ -7,6 +7,7 @@ export const CONSOLE_SENTENCES = {
   'event.console-started': 'Quorate {version} was started.',
   'event.console-stopped': 'Quorate was stopped.',
   'event.console-gap-filled': 'This console was away. The hosts had recorded the last {forMs}, which is in the history now.',
+  'event.console-gap-partial': 'This console was away. The hosts had recorded the last {forMs}, but nothing of {names}.',
   'event.console-gap': 'Nothing was observed for {forMs}: the console or its machine was asleep.',
 
   'event.cluster-taken-up': '{cluster} was taken up from {name}, where another console had made it.',

@@ -40,6 +40,9 @@ function atRisk(survey: Survey, margin: QuorumMargin, earlier: Earlier): Sentenc
   if (margin.faulty > most) return sentence('state.at-risk.overrun', { names: accused.join(', '), most })
   const silent = survey.voters.filter((voice) => !voice.answering)
   if (silent.length > 0 && silent.every((voice) => voice.observation?.reachability === 'damaged')) return sentence('state.at-risk.damaged', { names: listed(silent), count: silent.length, ...tail })
+  // A console that listens writes down a silence again and again.
+  const isUnrecorded = ({ observation }: Voice): boolean => observation?.reachability === 'unknown' && survey.nowMs - observation.atMs > survey.thresholds.staleAfterMs
+  if (silent.length > 0 && silent.every(isUnrecorded)) return sentence('state.at-risk.unrecorded', { names: listed(silent) })
   const first = silent[0]
   if (silent.length === 1 && first !== undefined) {
     const answeredAtMs = earlier.answeredAtMs.get(first.id)

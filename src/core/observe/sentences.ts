@@ -18,6 +18,7 @@ export const SENTENCES = {
   'state.places.any': ['stateKey', 'places'],
   'state.at-risk.silent': ['name', 'forMs', ...TAIL],
   'state.at-risk.silent-unknown': ['name', ...TAIL],
+  'state.at-risk.unrecorded': ['names'],
   'state.at-risk.silent-many': ['names', 'count', ...TAIL],
   'state.at-risk.data-lost.leader': ['names', 'count', ...TAIL],
   'state.at-risk.data-lost.own': ['names', 'count', ...TAIL],

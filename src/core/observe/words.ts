@@ -16,6 +16,7 @@ export const ENGLISH = {
   'state.places.any': '{stateKey} Losing any of these stops writes: {places}.',
   'state.at-risk.silent': 'At risk. {name} has not answered for {forMs}. {thenKey}',
   'state.at-risk.silent-unknown': 'At risk. {name} does not answer. {thenKey}',
+  'state.at-risk.unrecorded': 'Possibly at risk. The others have a quorum, but nothing was recorded of {names}.',
   'state.at-risk.silent-many': 'At risk. {names} do not answer. {thenKey}',
   'state.at-risk.data-lost.leader': 'At risk. Acknowledged writes are lost, as {names} proves. {thenKey} | At risk. Acknowledged writes are lost, as {names} prove. {thenKey}',
   'state.at-risk.data-lost.own': 'At risk. {names} has lost data from its disk. {thenKey} | At risk. {names} have lost data from their disks. {thenKey}',

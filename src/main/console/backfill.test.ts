@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import type { FromAgent } from '../../contract/agent'
 import { present, toJson, type Result } from '../../core/base'
 import type { NodeObservation } from '../../core/observation'
-import { DEFAULT_THRESHOLDS } from '../../core/observe'
+import { DEFAULT_THRESHOLDS, derive, say } from '../../core/observe'
 import { Backfill } from './backfill'
 import { ALL_EVENTS, observed, scratch, START, type Scratch } from './history/recorded.fixture'
 import type { AgentExit } from './hosts'
@@ -96,12 +96,14 @@ it('after sleep a host that is away is waited for a while, then the others fill 
     await vi.advanceTimersByTimeAsync(1_000)
   }
   await laptop.filled()
-  expect(laptop.at(10)).toEqual(['10 ok', '0 ok', '10 ok'])
+  expect(laptop.at(10)).toEqual(['10 ok', '0.001 unknown', '10 ok'])
+  const past = value(laptop.history.moment('c1', START + 10_000))
+  expect(say(derive(past, past.atMs).sentence)).toBe('Possibly at risk. The others have a quorum, but nothing was recorded of n2.')
 })
 
 it.each([
-  ['bytes that are no page', 'AAAA', '0 ok'],
-  ['a page that unpacks to too much', deflateSync(`${toJson(observed('n3', 9_000))}${' '.repeat(3e6)}`).toString('base64'), '0 ok'],
+  ['bytes that are no page', 'AAAA', '0.001 unknown'],
+  ['a page that unpacks to too much', deflateSync(`${toJson(observed('n3', 9_000))}${' '.repeat(3e6)}`).toString('base64'), '0.001 unknown'],
   ['the same page without end, in the name of another member', deflateSync(toJson(observed('n1', 9_500, { reachability: 'damaged' }))).toString('base64'), '9.5 damaged'],
 ])('a host that sends %s changes nothing of what the others said', async (_what, packed, own) => {
   const hosts = IDS.map(startHost)
@@ -111,6 +113,12 @@ it.each([
   laptop.hear()
   await laptop.filled()
   expect(laptop.at(9.6)).toEqual(['9 ok', '9 ok', own])
+})
+
+it('a host that sends observations faster than members are asked is no longer read', async () => {
+  const ask = vi.fn<AskPage>(async (afterMs) => ({ nowMs: 1e6, packed: deflateSync(toJson(observed('n1', afterMs + 1))).toString('base64') }))
+  for await (const each of readBacklog(ask, 0, () => 1e6)) expect(each.atMs).toBeLessThan(3)
+  expect(ask).toHaveBeenCalledTimes(4)
 })
 
 it('a host keeps an hour and no more, and remembers a failure for as long', async () => {

@@ -5,7 +5,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import * as v from 'valibot'
 import type { Log } from '../../contract/ports'
-import type { NodeObservation } from '../../core/observation'
+import { silentObservation, type NodeObservation } from '../../core/observation'
 import { samplesOfLag, type Thresholds } from '../../core/observe'
 import { consoleEvent, GAP_TOLD_FROM_MS, recordedEvent } from './events'
 import type { History } from './history'
@@ -21,7 +21,7 @@ const LIMITS = {
   /** After this many tries that only some hosts answered, the hole is filled without the others. */
   partialTriesMax: 6,
   /** Observations that are written together. */
-  batchLength: 512,
+  batchLength: 192,
 } as const
 
 const holesSchema = v.fallback(v.array(v.object({ fromMs: v.number(), toMs: v.number() })), [])
@@ -82,6 +82,7 @@ export class Backfill {
     // The hosts of a stopped cluster are left alone.
     if (reachability === 'stopped' || progress.isFilling || nowMs() < progress.dueAtMs) return
     progress.isFilling = true
+    // After an error that nothing expected, only the next console tries again.
     void this.fillAll(clusterId, progress).catch((error: unknown) => log.error(`The history of ${clusterId} could not be filled: ${String(error)}`))
   }
 
@@ -129,6 +130,7 @@ export class Backfill {
     const before = history.moment(clusterId, hole.fromMs)
     const replay = createReplay(clusterId, before.ok ? before.value.expected : [], thresholds())
     const firstAtMs = Math.min(...sources.map(timeOf))
+    const unrecorded = sources.filter((each) => timeOf(each) >= hole.toMs).map(({ member }) => member)
     let batch: Settled[] = []
     let isWarm = false
     for (;;) {
@@ -148,9 +150,17 @@ export class Backfill {
       source.next = await source.rest.next()
     }
     this.write(clusterId, batch, { ...hole, fromMs: hole.toMs })
-    const forMs = hole.toMs - Math.max(hole.fromMs, firstAtMs)
-    if (forMs >= GAP_TOLD_FROM_MS) history.recordEvents([consoleEvent('console-gap', 'event.console-gap-filled', { atMs: hole.toMs, clusterId }, { forMs })])
+    this.tell(clusterId, { ...hole, fromMs: Math.max(hole.fromMs, firstAtMs) }, unrecorded)
     return true
+  }
+
+  /** A host that was restarted has lost its backlog. Its member must not pass for one that was asked and stayed silent. */
+  private tell(clusterId: string, { fromMs, toMs }: Hole, unrecorded: readonly KeptMember[]): void {
+    const { history } = this.options
+    if (toMs - fromMs < GAP_TOLD_FROM_MS) return
+    history.recordPast(clusterId, unrecorded.map((member) => silentObservation({ ...identityOf(clusterId, member), atMs: fromMs + 1 }, 'unknown', 'Its host has no record of this time.')))
+    const names = unrecorded.map(({ nodeId }) => nodeId).join(', ')
+    history.recordEvents([consoleEvent('console-gap', `event.console-gap-${names === '' ? 'filled' : 'partial'}`, { atMs: toMs, clusterId }, { forMs: toMs - fromMs, names })])
   }
 
   /** What is `left` of the hole is kept first: a crash may lose a batch, but records none twice. */
@@ -163,7 +173,9 @@ export class Backfill {
   }
 }
 
+const identityOf = (clusterId: string, { nodeId, port, host }: KeptMember) => ({ clusterId, nodeId, name: nodeId, source: { endpoint: `${host.address}:${port}`, path: host.via } } as const)
+
 /** A host speaks for its own member only. Nobody has checked a proof that it passes on, so only the accusation stays. */
-const asSaidBy = (clusterId: string, { nodeId, port, host }: KeptMember, said: NodeObservation): NodeObservation => ({
-  ...said, clusterId, nodeId, name: nodeId, source: { endpoint: `${host.address}:${port}`, path: host.via }, alarms: said.alarms.map(({ proof: _proof, ...alarm }) => alarm),
+const asSaidBy = (clusterId: string, member: KeptMember, said: NodeObservation): NodeObservation => ({
+  ...said, ...identityOf(clusterId, member), alarms: said.alarms.map(({ proof: _proof, ...alarm }) => alarm),
 })

@@ -18,16 +18,18 @@ export const BACKLOG_LIMITS = {
   pageLength: 60,
   /** Of one member: an hour at the highest rate. */
   pagesMax: 600,
-  /** Of one page, unpacked. */
-  pageBytesMax: 2 * 1024 * 1024,
+  /** Of one observation as JSON. */
+  lineBytesMax: 16 * 1024,
 } as const
 
 const pack = (lines: readonly string[]): string => deflateSync(lines.join('\n')).toString('base64')
 
 /** Returns the observations of a page that came from a host; null if the page holds anything else. */
 function unpack(packed: string): NodeObservation[] | null {
+  const { pageLength, lineBytesMax } = BACKLOG_LIMITS
   try {
-    const lines = inflateSync(Buffer.from(packed, 'base64'), { maxOutputLength: BACKLOG_LIMITS.pageBytesMax }).toString('utf8').split('\n', BACKLOG_LIMITS.pageLength)
+    const lines = inflateSync(Buffer.from(packed, 'base64'), { maxOutputLength: pageLength * lineBytesMax }).toString('utf8').split('\n', pageLength)
+    if (lines.some(({ length }) => length > lineBytesMax)) return null
     const messages = lines.map((line) => parseFromAgent({ kind: 'observation', id: 0, observation: fromJson(line) }))
     return messages.every((each) => each?.kind === 'observation') ? messages.map(({ observation }) => observation) : null
   } catch {
@@ -112,8 +114,11 @@ export class Backlog {
   }
 
   private add(observation: NodeObservation): void {
-    const atMs = (this.lastAtMs = performance.now())
-    this.lines.push(toJson({ ...observation, atMs }))
+    const atMs = performance.now()
+    const line = toJson({ ...observation, atMs })
+    if (Buffer.byteLength(line) >= BACKLOG_LIMITS.lineBytesMax) return
+    this.lastAtMs = atMs
+    this.lines.push(line)
     if (this.lines.length < BACKLOG_LIMITS.pageLength) return
     const kept = this.pages.filter(({ untilMs }) => atMs - untilMs <= BACKLOG_LIMITS.keptMs)
     this.pages = [...kept, { untilMs: atMs, packed: pack(this.lines) }].slice(-BACKLOG_LIMITS.pagesMax)
@@ -148,7 +153,8 @@ export async function* readBacklog(ask: AskPage, fromMs: number, nowMs: () => nu
       afterMs = each.atMs
       yield { ...each, atMs: Math.round(each.atMs + offsetMs) }
     }
-    if (afterMs === beforeMs) break
+    // A full page takes seconds to fill. A shorter one is the newest, or is made up.
+    if (afterMs === beforeMs || (pages > 0 && afterMs - beforeMs < BACKLOG_LIMITS.pageLength * BACKLOG_LIMITS.askAgainAfterMs / 2)) break
   }
   return true
 }

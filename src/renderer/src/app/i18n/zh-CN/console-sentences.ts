@@ -5,6 +5,7 @@ export default {
   'event.console-started': 'Quorate {version} 已启动。',
   'event.console-stopped': 'Quorate 已停止。',
   'event.console-gap-filled': '此控制台曾离线。主机记录了最近 {forMs} 的观测，现已补入历史。',
+  'event.console-gap-partial': '此控制台曾离线。主机记录了最近 {forMs} 的观测，但没有 {names} 的记录。',
   'event.console-gap': '有 {forMs} 没有任何观测：控制台或所在机器处于休眠状态。',
 
   'event.cluster-taken-up': '已从 {name} 接管 {cluster}，它由另一个控制台创建。',

@@ -10,6 +10,7 @@ export default {
   'state.places.any': '{stateKey}失去以下任何一处就会停止写入：{places}。',
   'state.at-risk.silent': '有风险。{name} 已 {forMs} 没有应答。{thenKey}',
   'state.at-risk.silent-unknown': '有风险。{name} 没有应答。{thenKey}',
+  'state.at-risk.unrecorded': '可能有风险。其余成员达到法定人数，但没有 {names} 的记录。',
   'state.at-risk.silent-many': '有风险。{names} 没有应答。{thenKey}',
   'state.at-risk.data-lost.leader': '有风险。{names} 证明已确认的写入丢失了。{thenKey}',
   'state.at-risk.data-lost.own': '有风险。{names} 的磁盘丢失了数据。{thenKey}',
