@@ -73,7 +73,7 @@ export const KIND_GROUPS = {
   links: ['link-down', 'link-up'],
   quorum: ['quorum-lost', 'quorum-regained', 'disagreement', 'agreement', 'misbehaviour', 'data-lost'],
   alarms: ['alarm-raised', 'alarm-cleared', 'alert-fired', 'alert-resolved', 'alert-acknowledged', 'alert-silenced', 'alert-unsilenced'],
-  faults: ['fault-injected', 'fault-removed', 'fault-healed'],
+  faults: ['fault-injected', 'fault-removed', 'fault-healed', 'fault-node-ended'],
   operations: [
     'operation-cluster-created', 'operation-cluster-attached', 'operation-cluster-started', 'operation-cluster-stopped', 'operation-load-started', 'operation-load-stopped',
     'operation-members-changed', 'operation-options-changed', 'operation-member-trusted',

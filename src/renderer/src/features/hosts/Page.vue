@@ -58,6 +58,7 @@ function walk(event: KeyboardEvent, by: 1 | -1): void {
       <TextInput v-if="rows.length" v-model="filter" class="filter" type="search" :label="t('hosts.page.filter')" :placeholder="t('hosts.page.filter')" @keydown.esc="filter = ''" />
       <Button v-if="rows.length" variant="primary" @press="router.push({ name: 'welcome', query: { on: 'hosts' } })"><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('hosts.page.create') }}</Button>
     </header>
+    <p v-if="!time.isLive && rows.length"><strong>{{ t('hosts.page.present') }}</strong></p>
     <LoadingState v-if="used === null" />
     <EmptyState v-else-if="rows.length === 0" :title="t('hosts.page.none')" :text="t('hosts.page.noneHint')">
       <Button variant="primary" @press="router.push({ name: 'welcome', query: { on: 'hosts' } })">{{ t('hosts.page.create') }}</Button>

@@ -21,6 +21,7 @@ export default {
       cpuTrend: 'CPU over the last {span}',
       direct: 'direct', observed: 'observed through it', network: '{received} in, {sent} out', space: '{used} of {total}',
       clock: { ahead: 'Its clock is {span} ahead of this one, give or take {unsure}.', behind: 'Its clock is {span} behind this one, give or take {unsure}.', same: 'Its clock shows the same time as this one, give or take {unsure}.' },
+      present: 'This table shows the present. Open a host to see its charts at the chosen moment.',
       note: 'Read every 5 s over SSH, without an agent. Disk: the one with the home folder.',
       keys: { changed: 'The key has changed. No login was tried.', shown: 'Shown now', known: 'Known', where: 'Known from' },
       why: 'Why?', todo: 'What to do:', untried: 'Not tried', retry: 'Try again', connect: 'Connect', copy: 'Copy the steps', notTried: 'The host was not tried',

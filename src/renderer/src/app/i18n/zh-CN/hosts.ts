@@ -21,6 +21,7 @@ export default {
       cpuTrend: '最近 {span}的 CPU',
       direct: '直接', observed: '经由它观察', network: '接收 {received}，发送 {sent}', space: '已用 {used}，共 {total}',
       clock: { ahead: '其时钟比本机快 {span}，误差 {unsure}。', behind: '其时钟比本机慢 {span}，误差 {unsure}。', same: '其时钟与本机一致，误差 {unsure}。' },
+      present: '此表显示的是当前状态。展开主机可查看所选时刻的图表。',
       note: '每 5 秒经由 SSH 读取，无需代理程序。磁盘：用户目录所在的磁盘。',
       keys: { changed: '密钥已改变，未尝试登录。', shown: '现在出示的', known: '已知的', where: '记录于' },
       why: '原因', todo: '处理办法：', untried: '未尝试', retry: '重试', connect: '连接', copy: '复制步骤', notTried: '未尝试连接主机',
