@@ -90,6 +90,10 @@ export interface FaultInForce {
 }
 
 export interface SandboxState {
+  /** Another console has removed it from its hosts. Only `sandbox.state` tells this. */
+  readonly isGone?: boolean
+  /** Hosts that were out of reach when their member left the cluster: its process and its data may still be there. */
+  readonly formerHosts?: readonly string[]
   readonly clusterId: string
   /** The SSH configuration that knows its hosts, where that is not the user's own. */
   readonly sshConfig?: string
@@ -192,6 +196,8 @@ export const sandboxContract = {
    */
   'sandbox.reach': call<null>()(v.object({ clusterId, ...sshEntries }), ['not-a-sandbox', ...REACH_CODES, ...ENTER_CODES, ...LIFE_ERRORS], CREATE_TIMEOUT_MS),
   'sandbox.start': call<null>()(v.object({ clusterId }), LIFE_ERRORS),
+  /** Asks its hosts now whether another console has started it. Starts no member. */
+  'sandbox.look': call<null>()(v.object({ clusterId }), ['not-a-sandbox']),
   'sandbox.stop': call<null>()(v.object({ clusterId }), LIFE_ERRORS),
   /** Stops it and removes its folder and history. `name` repeats the name of the cluster. */
   'sandbox.delete': call<null>()(v.object({ clusterId, name: v.string() }), ['name-mismatch', ...LIFE_ERRORS]),

@@ -118,6 +118,11 @@ describe('output', () => {
     })
   })
 
+  test('a member cannot move the cursor', () => {
+    const hostile = { ...moment, observations: moment.observations.map((each) => ({ ...each, version: 'one\x1b[2Jtwo' })) }
+    expect(observationTable(identity, hostile, derive(hostile, 1_000))).toContain('one[2Jtwo')
+  })
+
   test('the table tells what is unknown as ?, never as 0', () => {
     const text = observationTable(identity, moment, derive(moment, 1_000))
     expect(text).toContain('9223372036854775809')

@@ -1,5 +1,6 @@
 /** A console in this process: for as long as a command takes, or until the person at the terminal ends it. */
 import path from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { MEMORY_ONLY, type Log } from '../../contract/ports'
 import { fail, ok, type Result } from '../../core/base'
 import type { ClusterState } from '../../core/observe'
@@ -28,6 +29,10 @@ export interface HereOptions {
   readonly notify: (notification: Notification) => void
 }
 
+/** Commands on one data folder share a console. Each waits at most this long for the others. */
+const SHARE_TIMEOUT_MS = 30_000
+const SHARE_LOOK_MS = 20
+
 export const nativeBinding = (): string | null => process.env['QUORATE_SQLITE_BINDING'] ?? null
 
 export async function openHere(options: HereOptions): Promise<Result<Reached>> {
@@ -48,6 +53,8 @@ export async function openHere(options: HereOptions): Promise<Result<Reached>> {
     client: clientOver(near),
     release: async () => {
       near.close()
+      // Another command may have joined this console.
+      for (const endMs = performance.now() + SHARE_TIMEOUT_MS; options.onlyHosts && opened.value.channels.size > 0 && performance.now() < endMs;) await sleep(SHARE_LOOK_MS)
       await opened.value.stop()
     },
   }))
@@ -56,6 +63,8 @@ export async function openHere(options: HereOptions): Promise<Result<Reached>> {
 const SETTLE_TIMEOUT_MS = 10_000
 /** After the first answers, the others have so long. */
 const LATECOMERS_MS = 2_000
+/** The hosts of a stopped cluster may be switched off, and hold up a command for at most this long. */
+const STOPPED_TIMEOUT_MS = 4_000
 const LOOK_MS = 100
 const QUIET: Log = { info: () => undefined, warn: () => undefined, error: () => undefined }
 
@@ -72,17 +81,40 @@ export interface ReachOptions {
  * The console that runs on a data directory. Clusters on other hosts need none: for them one runs here until the command is done. Null: none runs, and
  * none is needed.
  */
-export async function reachConsole(dataDirectory: string, { isNeeded = false, onlyLooks = false, first = () => Promise.resolve(ok()) }: ReachOptions = {}): Promise<Result<Reached> | null> {
+export async function reachConsole(dataDirectory: string, options: ReachOptions = {}): Promise<Result<Reached> | null> {
+  for (const endMs = performance.now() + SETTLE_TIMEOUT_MS; ; await sleep(LOOK_MS)) {
+    const reached = await reachOnce(dataDirectory, options)
+    // The console of another command is just starting or ending.
+    if (reached?.ok !== false || reached.error.code !== 'in-use' || performance.now() > endMs) return reached
+  }
+}
+
+async function reachOnce(dataDirectory: string, { isNeeded = false, onlyLooks = false, first = () => Promise.resolve(ok()) }: ReachOptions): Promise<Result<Reached> | null> {
   const running = await connectToConsole(dataDirectory)
-  if (running !== null) return prepared(attended({ client: running, release: () => Promise.resolve(running.close()) }), first)
   const { files } = await readClusterFiles(path.join(dataDirectory, 'sandboxes'))
   const elsewhere = files.filter(({ nodes }) => nodes.some(({ host }) => host !== undefined))
+  const status = elsewhere.length === 0 ? undefined : await running?.call('system.status', {})
+  if (running !== null && (status?.ok !== false || status.error.code !== 'disconnected')) {
+    const joined = await prepared(attended({ client: running, release: () => Promise.resolve(running.close()) }), first)
+    const isYoung = status?.ok === true && Date.now() - status.value.startedAtMs < SETTLE_TIMEOUT_MS
+    if (joined.ok && isYoung) await Promise.all(elsewhere.flatMap(({ clusterId, running: ran }) => (ran ? [settled(running, clusterId)] : [])))
+    return joined
+  }
+  running?.close()
   if (elsewhere.length === 0 && !isNeeded) return null
   const opened = await openHere({ dataDirectory, onlyHosts: true, onlyLooks, log: QUIET, notify: () => undefined })
   if (!opened.ok) return opened
+  const { client } = opened.value
   const reached = await prepared(opened.value, first)
-  if (reached.ok) for (const { clusterId } of elsewhere.filter(({ running: ran }) => ran)) await settled(reached.value.client, clusterId)
+  if (reached.ok) await Promise.all(elsewhere.map(async ({ clusterId, running: ran }) => (ran || (await wasStarted(client, clusterId)) ? settled(client, clusterId) : undefined)))
   return reached
+}
+
+/** Whether another console has started a cluster that this data folder knows as stopped. */
+async function wasStarted(client: ConsoleClient, clusterId: string): Promise<boolean> {
+  await client.call('sandbox.look', { clusterId }, { timeoutMs: STOPPED_TIMEOUT_MS })
+  const state = await client.call('sandbox.state', { clusterId })
+  return state.ok && state.value.phase !== 'stopped'
 }
 
 async function prepared(reached: Reached, first: NonNullable<ReachOptions['first']>): Promise<Result<Reached>> {
@@ -114,7 +146,7 @@ async function settled(client: ConsoleClient, clusterId: string): Promise<void> 
     if (view.ok && KNOWN.includes(view.value.derivation.state)) knownAtMs = Math.min(knownAtMs, performance.now())
     const haveAllAnswered = view.ok && view.value.moment.expected.every(({ id }) => view.value.moment.observations.some((each) => each.nodeId === id && each.reachability === 'ok'))
     const isKnown = knownAtMs < Infinity && (haveAllAnswered || performance.now() - knownAtMs > LATECOMERS_MS)
-    if (!state.ok || (state.value.phase === 'running' && isKnown)) return
-    await new Promise((resolve) => setTimeout(resolve, LOOK_MS))
+    if (!state.ok || (isKnown && (state.value.phase === 'running' || view.ok && view.value.derivation.state === 'stopped'))) return
+    await sleep(LOOK_MS)
   }
 }

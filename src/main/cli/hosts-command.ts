@@ -5,7 +5,7 @@ import { commandsIn, listHosts, lookUp, openNetwork, stepOf, type HostSettings, 
 import { questionsHere } from './attend'
 import { EXIT_CODES_HELP } from './exit-codes'
 import type { Finish } from './fault-command'
-import { exitCodeOf, failed, printed, type Outcome } from './outcome'
+import { exitCodeOf, failed, printable, printed, type Outcome } from './outcome'
 import { JSON_VERSION } from './public-json'
 import { acceptNewOption, allowCommandsOption, jsonOption, sshConfigOption, sshOptions, type GivenSshOptions } from './ssh-options'
 import { columns } from './table'
@@ -78,7 +78,7 @@ async function debug(name: string, given: GivenSshOptions & { readonly json?: bo
   const hops = [...hosts].map((host): Hop => ({ host, steps: told.flatMap((each) => (each.host === host ? [each.step] : [])) }))
   const exitCode = channel.ok ? 0 : exitCodeOf(channel.error.code)
   if (given.json === true) return { exitCode, stdout: `${toPublicJson({ version: JSON_VERSION, ok: channel.ok, transport, hops }, 2)}\n` }
-  return { exitCode, stdout: `${hops.map(described).join('\n\n')}\n${given.allowCommands === true || (!channel.ok && channel.error.code === 'commands-refused') ? '' : await commandsOf(name, config)}` }
+  return { exitCode, stdout: `${printable(hops.map(described).join('\n\n'))}\n${given.allowCommands === true || (!channel.ok && channel.error.code === 'commands-refused') ? '' : await commandsOf(name, config)}` }
 }
 
 function described({ host, steps }: Hop): string {

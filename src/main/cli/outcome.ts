@@ -26,8 +26,11 @@ export function exitCodeOf(code: string): ExitCode {
   return EXIT.failed
 }
 
+/** Hosts and their servers could move the cursor, and write over what Quorate says. */
+export const printable = (text: string): string => text.replace(/[^\P{C}\n]/gu, '')
+
 export function failed({ code, message, hint }: Failure): Outcome {
-  return { exitCode: exitCodeOf(code), stderr: `✗ ${message}${hint === undefined ? '' : `\n  What to do: ${hint}`}\n`, document: { error: { code, message, hint: hint ?? null } } }
+  return { exitCode: exitCodeOf(code), stderr: printable(`✗ ${message}${hint === undefined ? '' : `\n  What to do: ${hint}`}\n`), document: { error: { code, message, hint: hint ?? null } } }
 }
 
 export const printed = (stdout: string, exitCode: Outcome['exitCode'] = EXIT.ok, document?: object): Outcome =>

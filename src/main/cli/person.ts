@@ -1,6 +1,7 @@
 /** The person at the terminal: is told what goes on, and answers questions. Both on standard error, for the output belongs to whoever reads it. */
 import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
+import { printable } from './outcome'
 
 export interface Person {
   /** False if nobody is at a terminal. */
@@ -23,9 +24,6 @@ interface Places {
 const CLEARED = '\r\x1b[K'
 /** Of a terminal that does not say how wide it is. */
 const COLUMNS = 80
-
-/** Hosts and their servers could move the cursor, and write over what Quorate says. */
-const printable = (text: string): string => text.replace(/[^\P{C}\n]/gu, '')
 
 export function personAt({ input, output, interrupt }: Places): Person {
   const answers = input.isTTY && output.isTTY

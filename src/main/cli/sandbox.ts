@@ -11,7 +11,7 @@ import type { ConsoleClient } from '../../wire/client'
 import { reachConsole, type ReachOptions } from './console-here'
 import { EXIT } from './exit-codes'
 import { noConsole } from './observe'
-import { failed, printed, type Outcome } from './outcome'
+import { failed, printable, printed, type Outcome } from './outcome'
 import { sshOptions, type GivenSshOptions } from './ssh-options'
 import { columns } from './table'
 
@@ -108,8 +108,9 @@ export function crowdedHosts(protocol: ProtocolName, nodes: readonly Pick<Sandbo
 function describeState(info: ClusterInfo, state: SandboxState): string {
   const rows = state.nodes.map((node) => [`  ${node.nodeId}`, node.member === 'voter' ? '' : node.member, node.state, node.pid === null ? '' : `pid ${String(node.pid)}`,
     node.host === undefined ? `port ${String(node.port)}` : `on ${node.host}, port ${String(node.port)}`, node.reason ?? ''])
+  const left = state.formerHosts?.map((host) => `Warning: ${host} was out of reach, so a former member may still be there. Removing the cluster clears it, if the host is back.`) ?? []
   const faults = state.faults.map((fault) => `  ${fault.id}: ${describeFault(fault)}`)
-  return [`${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}): ${state.phase}`, columns(rows), ...crowdedHosts(state.protocol, state.nodes), ...(faults.length === 0 ? [] : ['Faults in force', ...faults])].join('\n')
+  return [`${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}): ${state.phase}`, columns(rows), ...crowdedHosts(state.protocol, state.nodes), ...left, ...(state.isGone ? ['Another console has removed this cluster from its hosts. Remove it here too.'] : []), ...(faults.length === 0 ? [] : ['Faults in force', ...faults])].join('\n')
 }
 
 export async function status(dataDirectory: string, name: string | undefined, ssh: GivenSshOptions): Promise<Outcome> {
@@ -134,7 +135,7 @@ interface Told {
 }
 
 const described = (told: readonly Told[], exitCode: Outcome['exitCode'] = EXIT.ok): Outcome =>
-  printed(told.map(({ info, state }) => describeState(info, state)).join('\n\n') || 'There is no local cluster. Make one with: quorate cluster up', exitCode, documentOf(told))
+  printed(told.map(({ info, state }) => printable(describeState(info, state))).join('\n\n') || 'There is no local cluster. Make one with: quorate cluster up', exitCode, documentOf(told))
 
 function documentOf(told: readonly Told[]): object {
   return {
@@ -246,14 +247,14 @@ export async function stop(dataDirectory: string, name: string | undefined, ssh:
   return onCluster(dataDirectory, name, async (connection, info) => {
     const stopped = await connection.call('sandbox.stop', { clusterId: info.id })
     return stopped.ok ? { ...await describeAfter(connection, info), stdout: `${info.name} was stopped.\n` } : failed(stopped.error)
-  }, ssh)
+  }, { ...ssh, onlyLooks: true })
 }
 
 export async function remove(dataDirectory: string, cluster: string | undefined, ssh: GivenSshOptions): Promise<Outcome> {
   return onCluster(dataDirectory, cluster, async (connection, { id, name }) => {
     const removed = await connection.call('sandbox.delete', { clusterId: id, name })
     return removed.ok ? printed(`${name} was stopped and its folder removed.`, EXIT.ok, { removed: { id, name } }) : failed(removed.error)
-  }, ssh)
+  }, { ...ssh, onlyLooks: true })
 }
 
 export async function nodeAction(dataDirectory: string, cluster: string | undefined, nodeId: string, action: NodeAction): Promise<Outcome> {

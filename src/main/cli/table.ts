@@ -1,6 +1,7 @@
 /** One round of observations for a person at a terminal. */
 import { isUnknown, type ClusterMoment, type Measured, type NodeObservation, type Position } from '../../core/observation'
 import { say, type ClusterDerivation } from '../../core/observe'
+import { printable } from './outcome'
 import type { ClusterIdentity } from './public-json'
 
 /** How an unknown quantity is typeset everywhere. */
@@ -65,5 +66,5 @@ export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment
     }
   }
   if (derivation.issues.length > 0) lines.push('', 'Issues', ...derivation.issues.map((issue) => `  ${issue.severity}: ${say(issue.sentence)}`))
-  return lines.join('\n')
+  return printable(lines.join('\n'))
 }

@@ -106,7 +106,7 @@ async function reachCluster({ clusterId, sshConfig, acceptNew = false, allowComm
   return sshConfig === undefined || first === undefined ? ok(null) : sandbox.moveTo(clusterId, sshConfig)
 }
 
-type LifeHandlers = Pick<Handlers<typeof sandboxContract>, 'sandbox.create' | 'sandbox.attach' | 'sandbox.reach' | 'sandbox.start' | 'sandbox.stop' | 'sandbox.delete'>
+type LifeHandlers = Pick<Handlers<typeof sandboxContract>, 'sandbox.create' | 'sandbox.attach' | 'sandbox.reach' | 'sandbox.start' | 'sandbox.look' | 'sandbox.stop' | 'sandbox.delete'>
 
 function lifeHandlers(options: SandboxHandlersOptions): LifeHandlers {
   const { sandbox, registry, onEvent, nowMs, onDeleted, onWanted } = options
@@ -136,6 +136,7 @@ function lifeHandlers(options: SandboxHandlersOptions): LifeHandlers {
       if (started.ok) onEvent(consoleEvent('operation-cluster-started', 'event.cluster-started', about(clusterId), { cluster: registry.get(clusterId)?.name ?? clusterId }))
       return started
     },
+    'sandbox.look': ({ clusterId }) => sandbox.look(clusterId),
     'sandbox.stop': async ({ clusterId }) => {
       const stopped = await sandbox.stop(clusterId)
       if (stopped.ok) onEvent(consoleEvent('operation-cluster-stopped', 'event.cluster-stopped', about(clusterId), { cluster: registry.get(clusterId)?.name ?? clusterId }))

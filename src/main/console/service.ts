@@ -45,7 +45,7 @@ const STOP_TIMEOUT_MS = 4_500
 
 /** Usable as soon as it is there: nodes start and endpoints are asked meanwhile. */
 export async function createConsole(options: ConsoleOptions): Promise<Result<ConsoleService, DataDirectoryCode>> {
-  const holder = options.transport === 'desktop' ? 'the Quorate window' : 'quorate serve'
+  const holder = options.transport === 'desktop' ? 'the Quorate window' : options.onlyHosts === true ? 'a quorate command' : 'quorate serve'
   const directory = await openDataDirectory(options.dataDirectory, holder, options.nowMs)
   if (!directory.ok) return directory
   try {
@@ -85,7 +85,8 @@ export class ConsoleService {
   private readonly roaming: Roaming
   /** Of each local cluster, as it was told last. */
   private readonly before = new Map<string, SandboxState>()
-  private readonly channels = new Set<Channel>()
+  /** Of the windows and commands that are connected. */
+  readonly channels = new Set<Channel>()
   private badge: Badge | null = null
   private commandSocket: CommandSocket | null = null
   private secretStore: SystemStatus['secretStore'] = 'system'

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { utf8Decode, utf8Encode } from '../../../src/core/base'
 import { write } from '../../../src/runtime/client'
 import { built } from '../support/built'
-import { clientOf, clientOn, eventsOf, leaderOf, startConsole, stateOf, untilState, value } from '../support/console'
+import { clientOf, clientOn, eventsOf, leaderOf, momentOf, startConsole, stateOf, untilState, value } from '../support/console'
 import { temporaryFolder } from '../support/folders'
 import { run } from '../support/quorate'
 import { startServe } from '../support/serve-process'
@@ -68,6 +68,7 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
     await untilState(client, clusterId, 'quorate')
     hosts.act('stop', 'host2')
     await untilState(client, clusterId, 'at-risk', 30_000)
+    await expect.poll(async () => (await momentOf(client, clusterId)).observations.find(({ nodeId }) => nodeId === 'n2')?.reason).toContain('host2')
     await until('its member no longer to count as running', 10_000, async () => (await stateOf(client, clusterId)).nodes[1]?.state === 'unknown')
     hosts.act('start', 'host2')
     await untilState(client, clusterId, 'quorate', 40_000)

@@ -136,7 +136,7 @@ ${DATA_EXIT_CODES_HELP}`)
 
 export function dataCommand(fallback: string, environment: NodeJS.ProcessEnv, say: (text: string) => void, finish: Finish): Command {
   const host: Host = { fallback, environment, say, finish }
-  const data = new Command('data').description('what a local cluster holds: keys, queues, counters and locks')
+  const data = new Command('data').description('what a cluster of Quorate holds: keys, queues, counters and locks')
   const sub: Sub = (name, description) => shared(data.command(name).description(description), host).option('--json', 'print JSON as described in docs/json.md')
     .addHelpText('after', DATA_EXIT_CODES_HELP)
   pairCommands(sub, host)

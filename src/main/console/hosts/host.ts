@@ -23,6 +23,8 @@ export interface Host {
   readonly via: 'process' | 'ssh'
   /** Agents go on after the console has ended, and `start` takes them up again. Otherwise they are stopped with the console. */
   readonly keepsAgents: boolean
+  /** Why the last try to reach it failed; null if it did not. */
+  readonly whyAway?: string | null
   folder(name: string): Folder
   /** Returns the names of the clusters that have a folder here. */
   folders(): Promise<Result<readonly string[], HostCode>>
@@ -39,6 +41,8 @@ export interface Host {
   start(name: string, program?: string): Promise<Result<Agent, 'start-failed' | OutOfReach>>
   /** Returns the agent that runs, and leaves it as it is; fails with the reason if none runs. Only hosts that keep agents have this. */
   find?(name: string): ReturnType<Host['start']>
+  /** Stops every agent of a cluster or member, whichever console started it. Only hosts that keep agents have this. */
+  stopAgents?(name: string): Promise<Result<null, HostCode>>
   /** No cluster of this console has anything on the host any longer: what was put there for them goes. */
   leave(): Promise<void>
   /** Ends what the host itself needed. Called once no agent is wanted any longer. */
@@ -83,7 +87,7 @@ export interface Agent {
   readonly isOutdated?: boolean
   /** The build of its program, if that is newer than this console's. */
   readonly newerBuild?: string | null
-  /** Why the process before this one ended, if its host was restarted. */
+  /** Why the process before this one ended, unless it was told to. */
   readonly whyDown?: string | null
   /** An earlier console started it, with this. Null: it waits for its first message. */
   readonly startedWith: NodeStart | null

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs'
 import path from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { fail, ok } from '../../../core/base'
+import { ok } from '../../../core/base'
 import type { Host } from '../hosts'
 import { FakeAgent, madeUpHome, sandboxIn } from './agents.fixture'
 
@@ -20,10 +20,9 @@ test.each(['start', 'remove'] as const)('no folder and no process is left if the
         else holders.delete(name)
         return true
       },
-      find: async (name) => {
-        const agent = agents.find((each) => each.name === name && each.alive)
-        setImmediate(() => agent?.say({ kind: 'ready', port: 1, recoveredEntries: 0 }))
-        return agent ? ok(agent) : fail('start-failed', 'It was stopped.')
+      stopAgents: async (name) => {
+        for (const each of agents) if (each.name.startsWith(`${name}/`)) await each.signal('SIGKILL')
+        return ok(null)
       },
     }
     const sandbox = sandboxIn(path.join(directory, 'consoles', caller), () => kept)

@@ -41,6 +41,8 @@ const schema = v.object({
   tickMs: v.exactOptional(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(10_000))),
   /** The port of the first member on each host, also for members that join later; left out: any free ports. */
   port: v.exactOptional(memberPort),
+  /** Hosts that were out of reach when a member there was stopped or removed: it may still run. */
+  unreached: v.exactOptional(v.pipe(v.array(placeSchema), v.maxLength(NODES_MAX))),
   /** What its nodes run with; absent where it was created with none. */
   options: v.exactOptional(protocolOptions),
   /** The members that it was created with: what a log begins with. */

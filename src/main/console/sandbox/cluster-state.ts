@@ -3,6 +3,7 @@ import type { NodeObservation } from '../../../core/observation'
 import { optionsOf } from '../../../core/protocols'
 import type { FaultInForce, SandboxNode, SandboxState } from '../../../contract/sandbox'
 import type { Runner } from '../operations'
+import { formerPlaces } from './clearing'
 import { CLIENT_KEY_FILE, CREDENTIALS_FILE } from './credentials'
 import type { Node } from './node'
 import { timingOf } from './node-start'
@@ -19,13 +20,17 @@ export const isSilent = (observation: NodeObservation | undefined): boolean => o
 const asHeard = (node: SandboxNode, last: NodeObservation | undefined): SandboxNode =>
   (node.host !== undefined && node.state === 'running' && isSilent(last) ? { ...node, state: 'unknown', reason: `It does not answer. ${node.host} may be down or out of reach.` } : node)
 
+const asLeft = (node: SandboxNode, { file, phase }: Described): SandboxNode =>
+  (phase === 'stopped' && file.unreached?.some(({ name }) => name === node.host) ? { ...node, state: 'unknown', reason: `It may still run: ${node.host} was out of reach when the cluster was stopped.` } : node)
+
 export function describeCluster(cluster: Described, nodes: readonly Node[], faults: readonly FaultInForce[]): SandboxState {
   const { file, phase, options: { home } } = cluster
   const { clusterId, protocol, options, clientKey, proofs = [] } = file
   const sshConfig = file.nodes.find(({ host }) => host?.config !== undefined)?.host?.config
   return {
     ...(sshConfig !== undefined && { sshConfig }),
-    clusterId, protocol, phase, nodes: nodes.map((node) => asHeard(node.describe(), cluster.observation(node.nodeId))), faults,
+    ...(formerPlaces(file).length > 0 && { formerHosts: formerPlaces(file).map(({ name }) => name) }),
+    clusterId, protocol, phase, nodes: nodes.map((node) => asHeard(asLeft(node.describe(), cluster), cluster.observation(node.nodeId))), faults,
     credentialsFile: home.path(CREDENTIALS_FILE),
     options: optionsOf(protocol, options), timing: timingOf(file), operation: cluster.operations.operation,
     ...(proofs.length === 0 ? {} : { proven: proofs.map(({ nodeId }) => nodeId) }),

@@ -6,12 +6,14 @@ import { optionChanges, PROTOCOLS, type ProtocolOptions } from '../../../core/pr
 import { AGENT_LIMITS, type Behaviour, type PeerAddress } from '../../../contract/agent'
 import type { Fault, SandboxState } from '../../../contract/sandbox'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
-import { isOutOfReach, type HostCode } from '../hosts'
+import type { HostCode } from '../hosts'
 import { Runner } from '../operations'
+import { orAfter } from '../time/or-after'
 import { claimChange } from './claims'
-import { memberFolder, type ClusterFile } from './cluster-file'
-import { closeSigningKeys, makeCredentials, type MemberFolder } from './credentials'
-import { clearMember } from './clearing'
+import { memberFolder, type ClusterFile, type Placed } from './cluster-file'
+import { mostOf } from './copies'
+import type { MemberFolder } from './credentials'
+import { clearMember, formerPlaces, stopOnHosts } from './clearing'
 import { describeCluster, isSilent } from './cluster-state'
 import { Controls, type ControlCode } from './controls'
 import { faultsWithout, LIE, lieFaults, NODE_FAULT, nodeFaults, type LieInForce, type LinkFaultInForce } from './faults-in-force'
@@ -23,6 +25,7 @@ import { addressOf, nodeStart } from './node-start'
 import type { ClusterOptions } from './owner'
 import { NodePoll } from './poll'
 import { Proofs } from './proofs'
+import { isUnreached, startMembers } from './starting'
 
 export type NodeAction = 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'resume'
 
@@ -65,7 +68,11 @@ export class Cluster {
   }
 
   folder(nodeId: string): MemberFolder {
-    return memberFolder(this.remembered, this.remembered.nodes.find((each) => each.nodeId === nodeId) ?? { nodeId }, this.options.hostOf)
+    return memberFolder(this.remembered, this.placed(nodeId), this.options.hostOf)
+  }
+
+  private placed(nodeId: string): Placed {
+    return this.remembered.nodes.find((each) => each.nodeId === nodeId) ?? { nodeId }
   }
 
   state(): SandboxState {
@@ -130,12 +137,7 @@ export class Cluster {
   async start(): Promise<Result<null, LifeCode>> {
     this.enter('starting')
     this.proofs.check()
-    const folders = this.remembered.nodes.map(({ nodeId }) => this.folder(nodeId))
-    const proven = await makeCredentials(this.options.home, this.remembered.clusterId, folders)
-    for (const file of await closeSigningKeys(this.options.home, folders)) this.options.log.warn(`Others could read the key file ${file}. If somebody may have copied it, create the cluster again.`)
-    // Nodes whose hosts are out of reach are tried again by themselves.
-    const isUnreached = (result: Result<null, LifeCode>): boolean => !result.ok && isOutOfReach(result.error.code)
-    const results = (proven.ok || isUnreached(proven)) && this.phase === 'starting' ? await Promise.all([...this.nodes.values()].map(({ node }) => node.start())) : [proven]
+    const results = await startMembers(this, [...this.nodes.values()].map(({ node }) => node))
     if (this.phase !== 'starting') return fail('start-failed', 'The cluster was stopped while it started.')
     const failed = results.find((result) => !result.ok)
     if (failed && results.every((result) => !result.ok) && !results.some(isUnreached)) {
@@ -150,7 +152,7 @@ export class Cluster {
   async look(): Promise<void> {
     this.enter('starting')
     this.proofs.check()
-    await Promise.all([...this.nodes.values()].map(({ node }) => node.start('look')))
+    await mostOf([...this.nodes.values()].map(({ node }) => node.start('look')))
     if (this.phase === 'starting') this.enter('running')
   }
 
@@ -165,6 +167,13 @@ export class Cluster {
     this.faults = []
     this.lies.clear()
     this.enter('stopped')
+  }
+
+  /** Stops the cluster, and has each host confirm it. */
+  async stopEverywhere(): Promise<Result<null, HostCode>> {
+    const [, { unreached, stopped }] = await Promise.all([orAfter(this.stop(), SANDBOX_LIMITS.clearTimeoutMs, undefined), stopOnHosts(this.remembered, this.options.hostOf)])
+    if (unreached.length > 0 || this.remembered.unreached) this.remember({ ...this.remembered, unreached: [...formerPlaces(this.remembered), ...unreached] })
+    return stopped
   }
 
   async act(nodeId: string, action: NodeAction): Promise<Result<null, NodeActionCode | 'not-found'>> {
@@ -277,8 +286,7 @@ export class Cluster {
   async removeNode(nodeId: string): Promise<Result<null, HostCode>> {
     const removed = this.nodes.get(nodeId)
     if (!removed) return ok(null)
-    const { folder } = this.folder(nodeId)
-    const host = this.options.hostOf(this.remembered.nodes.find((each) => each.nodeId === nodeId) ?? { nodeId })
+    const member = this.placed(nodeId)
     await removed.node.stop()
     removed.poll.stop()
     this.nodes.delete(nodeId)
@@ -287,8 +295,11 @@ export class Cluster {
     this.faults = faultsWithout(this.faults, nodeId)
     this.remembered = { ...this.remembered, nodes: this.remembered.nodes.filter((each) => each.nodeId !== nodeId) }
     this.nodesChanged()
-    const isLast = !this.remembered.nodes.some((each) => this.options.hostOf(each) === host)
-    return clearMember({ host, folder, clusterFolder: isLast ? host.folder(this.remembered.clusterId) : null, log: this.options.log })
+    const cleared = await clearMember(this.remembered, member, this.options.hostOf)
+    if (member.host === undefined || !isUnreached(cleared)) return cleared
+    // The group has let it go, so its host holds up nothing.
+    this.remember({ ...this.remembered, unreached: [...formerPlaces(this.remembered).slice(-SANDBOX_LIMITS.nodesMax), member.host] })
+    return ok(null)
   }
 
   /** Those that were given up. */

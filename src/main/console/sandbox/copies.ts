@@ -39,7 +39,7 @@ export type AttachCode = HostCode | 'not-found' | 'name-needed' | 'too-few-hosts
 
 /** Returns the hosts of a cluster; none if it runs on the console's machine. */
 export const placesOf = ({ nodes }: ClusterFile): readonly Place[] => [...new Map(nodes.flatMap(({ host }) => (host === undefined ? [] : [[host.name, host] as const]))).values()]
-const hostAt = (hostOf: HostOf, host: Place): Host => hostOf({ nodeId: '', host })
+export const hostAt = (hostOf: HostOf, host: Place): Host => hostOf({ nodeId: '', host })
 const most = (hosts: number): number => Math.floor(hosts / 2) + 1
 
 /** A single host gets the whole key, so no member may run on the console's machine. */
@@ -136,7 +136,7 @@ export class Copies {
 }
 
 /** Returns the answers that there are once most have come and the others have had a moment more. */
-function mostOf<Value>(answers: readonly Promise<Value | null>[]): Promise<readonly Value[]> {
+export function mostOf<Value>(answers: readonly Promise<Value | null>[]): Promise<readonly Value[]> {
   const come: Value[] = []
   let settled = 0
   return new Promise((resolve) => {
@@ -222,7 +222,7 @@ async function open({ hosts, sealed, clusterId: id }: Copy, parts: readonly stri
     const [found, known] = [parseClusterFile(file), v.safeParse(secretsSchema, secrets)]
     // The console goes only to hosts that were asked.
     const isWhole = found?.clusterId === id && mayHaveCopies(found) && placesOf(found).every((place) => hosts.some(({ name }) => name === place.name))
-    return isWhole && known.success ? { file: found, secrets: known.output } : null
+    return isWhole && known.success ? { file: { ...found, ...(found.unreached && { unreached: [] }) }, secrets: known.output } : null
   }
   return null
 }

@@ -43,7 +43,7 @@ export async function makeMemberCredentials(home: Folder, clusterId: string, mem
   return fail('start-failed', `The cluster's authority (${AUTHORITY_FILE}) is missing or cannot be used.`, 'Stop the whole cluster and start it again: new keys are made then.')
 }
 
-async function findAuthority(home: Folder): Promise<Authority | null> {
+export async function findAuthority(home: Folder): Promise<Authority | null> {
   const text = await home.readPrivate(AUTHORITY_FILE)
   return text === null ? null : readAuthority(text)
 }

@@ -40,6 +40,8 @@ export const SANDBOX_LIMITS = {
   refillLookEveryMs: 1_000,
   /** Other hosts have so long to say whether another console changes the cluster. */
   claimTimeoutMs: 3_000,
+  /** A host has this long to stop or remove its members. */
+  clearTimeoutMs: 12_000,
   /** A start or a removal waits at most so long for that of another console. */
   turnTimeoutMs: 15_000,
   turnRetryMaxMs: 200,

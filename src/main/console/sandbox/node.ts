@@ -96,6 +96,10 @@ export class Node {
     return this.process?.newerBuild ?? null
   }
 
+  get whyAway(): string | null {
+    return this.options.host.whyAway ?? null
+  }
+
   /** Its process does not end with the console. */
   get goesOn(): boolean {
     return this.options.host.keepsAgents

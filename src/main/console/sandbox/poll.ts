@@ -132,13 +132,13 @@ export class NodePoll {
 
   private tellSilence(): void {
     const paused = this.options.node.state === 'paused'
-    const reason = paused ? 'The process is paused and does not answer.' : `It did not answer within ${Math.round(this.patienceMs)} ms.`
+    const reason = paused ? 'The process is paused and does not answer.' : this.options.node.whyAway ?? `It did not answer within ${Math.round(this.patienceMs)} ms.`
     this.options.onObservation(silentObservation(this.about(), 'timeout', reason))
   }
 
   private tellAbsence(): void {
     const { node, onObservation } = this.options
-    if (node.isUnseen) onObservation(silentObservation(this.about(), 'unknown', 'The console is connecting to its host.'))
+    if (node.isUnseen || (node.goesOn && node.state === 'starting' && node.runsWith === null && node.reason === null)) onObservation(silentObservation(this.about(), 'unknown', 'The console is connecting to its host.'))
     else if (node.state === 'starting') onObservation(silentObservation(this.about(), 'unknown', node.reason ?? 'The process is starting.'))
     else if (node.state === 'stopped') onObservation(silentObservation(this.about(), 'stopped', node.reason ?? 'The process was stopped.'))
     else if (node.state === 'damaged') onObservation(silentObservation(this.about(), 'damaged', node.reason ?? 'Its log is damaged.'))

@@ -30,6 +30,6 @@ test('a cluster whose port is taken is not created, and its host is let go', asy
   expect(host.close).toHaveBeenCalledOnce()
 })
 
-test.each(['0.0.0.0', '::', '0'])('no member listens on %s', async (address) => {
+test.each(['0.0.0.0', '::', '0', '0x0', '0:0:0:0:0:ffff:0:0'])('no member listens on %s', async (address) => {
   expect(await choosePort(on(address), { nodes: [] }, [], hostOf)).toMatchObject({ ok: false, error: { message: expect.stringContaining('all addresses') as string } })
 })

@@ -4,8 +4,8 @@ import { PORT_MAX } from '../../../contract/fields'
 import type { HostCode } from '../hosts'
 import type { ClusterFile, ClusterFileMember, HostOf, Placed } from './cluster-file'
 
-/** 0.0.0.0 and :: in their usual spellings. */
-const ALL_ADDRESSES = /^(::ffff:)?[0.:]+$/i
+/** 0.0.0.0 and :: in every spelling that the system takes, such as 0x0. */
+const ALL_ADDRESSES = /^([0:]+ffff:)?(0x|[0.:])+(%.*)?$/i
 
 /**
  * Returns any free port, unless the cluster has a fixed one: then that one, or the next that none of its members has on the same host.

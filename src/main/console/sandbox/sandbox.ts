@@ -8,7 +8,7 @@ import type { ProtocolOptions } from '../../../core/protocols'
 import type { ExpectedMember } from '../../../core/observation'
 import { planOptions, type OptionsCode, type PlanCode } from './change-options'
 import { inTurn } from './claims'
-import { clearCluster } from './clearing'
+import { clearCluster, formerPlaces } from './clearing'
 import { Cluster } from './cluster'
 import { homeOf, hostsOf, readClusterFiles, writeClusterFile, type ClusterFile, type FoundClusters } from './cluster-file'
 import { makeFiles, planCluster, type Placement } from './creating'
@@ -85,14 +85,12 @@ export class Sandbox {
     return kept
   }
 
-  /** Returns the cluster as the console left it that changed it last. `withMembers`: also finds the processes that another console has started. */
-  private async current(clusterId: string, { withMembers = false } = {}): Promise<Entry | undefined> {
+  /** Returns the cluster as the console left it that changed it last. */
+  private async current(clusterId: string): Promise<Entry | undefined> {
     const known = this.entries.get(clusterId)
     if (known?.isNew === false) await this.follow(known)
     if (known !== undefined) known.isNew = false
-    const entry = this.entries.get(clusterId)
-    if (withMembers && entry?.cluster.phase === 'stopped' && this.running.has(clusterId) && !entry.isGone && placesOf(entry.cluster.file).length > 0) await entry.cluster.look()
-    return entry
+    return this.entries.get(clusterId)
   }
 
   private follow(entry: Entry): Promise<boolean> {
@@ -108,10 +106,10 @@ export class Sandbox {
     if (left === null || this.closed || this.entries.get(clusterId) !== entry) return false
     await Promise.all([load.stop(), entry.writing])
     if (left === 'removed') {
-      if (cluster.phase !== 'stopped') await Promise.all([cluster.stop(), this.remember(entry, false)])
+      await Promise.all([cluster.stop(), this.remember(entry, false)])
       return true
     }
-    const kept = await this.replace(entry, left)
+    const kept = await this.replace(entry, { ...left, file: { ...left.file, unreached: [...formerPlaces(cluster.file)] } })
     if (!kept.ok) this.options.log.warn(`Another console has changed ${name}, and this one could not keep the change: ${kept.error.message}`)
     return kept.ok
   }
@@ -147,7 +145,10 @@ export class Sandbox {
   /** Observes a cluster that runs on other hosts. Members that are down stay down, and an interrupted operation waits. */
   async look(clusterId: string): Promise<Result<null, Missing>> {
     this.lookedAt.add(clusterId)
-    return (await this.current(clusterId, { withMembers: true })) ? ok(null) : missing()
+    const entry = await this.current(clusterId)
+    if (entry?.cluster.phase === 'stopped' && this.running.has(clusterId) && !entry.isGone && placesOf(entry.cluster.file).length > 0) await entry.cluster.look()
+    if (entry?.isGone) await this.leaveHosts(entry.cluster.file)
+    return entry ? ok(null) : missing()
   }
 
   /** Waits for other consoles, if the cluster can have any. Leaves its hosts if it is gone afterwards. */
@@ -182,10 +183,11 @@ export class Sandbox {
   }
 
   private async stopNow(clusterId: string): Promise<Result<null, LifeCode | Missing>> {
-    const entry = await this.current(clusterId, { withMembers: true })
+    const entry = await this.current(clusterId)
     if (!entry) return missing()
-    await Promise.all([entry.load.stop(), entry.cluster.stop()])
-    return this.remember(entry, false)
+    const [, stopped] = await Promise.all([entry.load.stop(), entry.cluster.stopEverywhere()])
+    const remembered = await this.remember(entry, false)
+    return stopped.ok ? remembered : stopped
   }
 
   /** Stops it and removes its folder. */
@@ -194,9 +196,9 @@ export class Sandbox {
   }
 
   private async removeNow(clusterId: string): Promise<Result<null, LifeCode | Missing>> {
-    const entry = await this.current(clusterId, { withMembers: true })
+    const entry = await this.current(clusterId)
     if (!entry) return missing()
-    await Promise.all([entry.load.stop(), entry.cluster.stop()])
+    await Promise.all([entry.load.stop(), entry.cluster.stopEverywhere()])
     entry.cluster.unobserve()
     this.entries.delete(clusterId)
     // A write that is under way would bring the folder back.
@@ -221,7 +223,7 @@ export class Sandbox {
 
   state(clusterId: string): Result<SandboxState, Missing> {
     const entry = this.entries.get(clusterId)
-    return entry ? ok(entry.cluster.state()) : missing()
+    return entry ? ok({ ...entry.cluster.state(), ...(entry.isGone && { isGone: true }) }) : missing()
   }
 
   expected(clusterId: string): readonly ExpectedMember[] {

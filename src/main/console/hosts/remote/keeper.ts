@@ -9,6 +9,7 @@ import type { Handlers, StreamSink } from '../../../../wire/handlers'
 import type { Agent, Host, HostCode } from '../host'
 import { holdPort } from '../local/reach'
 import { Backlog } from './backlog'
+import { isWithin } from './places'
 
 const LIMITS = {
   /** Agents that ended while nobody watched, the newest kept. */
@@ -181,7 +182,7 @@ export class Keeper {
   }
 
   private dropBacklogs(folder: string): void {
-    for (const [name, backlog] of this.backlogs) if (`${name}/`.startsWith(`${folder}/`) && this.backlogs.delete(name)) backlog.close()
+    for (const [name, backlog] of this.backlogs) if (isWithin(folder, name) && this.backlogs.delete(name)) backlog.close()
   }
 
   /** Resolves with null if the agent ends first. */

@@ -14,3 +14,6 @@ export const REMOTE_PLACES = {
   socket: 'keeper.sock',
   log: 'keeper.log',
 } as const
+
+/** Whether the agent `name` belongs to the folder of a cluster or member. */
+export const isWithin = (folder: string, name: string): boolean => `${name}/`.startsWith(`${folder}/`)

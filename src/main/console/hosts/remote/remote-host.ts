@@ -1,14 +1,16 @@
 /** Another machine as a host, through the keeper that runs on it. What it answers comes from outside and is parsed. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import * as v from 'valibot'
 import { fail, ok, type Failure, type Result } from '../../../../core/base'
-import { parseFromAgent, parseToAgent, type FromAgent, type NodeStart, type ToAgent } from '../../../../contract/agent'
+import { AGENT_LIMITS, parseFromAgent, parseToAgent, type FromAgent, type NodeStart, type ToAgent } from '../../../../contract/agent'
 import type { CallName, InputOf } from '../../../../contract/define'
 import type { EndedAgent, KeeperContract, KeeperNews } from '../../../../contract/keeper'
 import type { Channel } from '../../../../wire/channel'
 import { createClient, type ClientOf } from '../../../../wire/client'
 import { isOutOfReach, type Agent, type AgentExit, type AgentSignal, type Folder, type Host, type HostCode, type OutOfReach, type Tried } from '../host'
 import { readBacklog } from './backlog'
-import { endOf, newerBuild, readNote, replaceNote, restartSince } from './start-note'
+import { isWithin } from './places'
+import { endOf, newerBuild, readNote, replaceNote, restartSince, type StartNote } from './start-note'
 
 export interface RemoteHostOptions {
   readonly name: string
@@ -32,6 +34,9 @@ const UNREAD_MAX = 20
 const SHUNNED_MS = 60_000
 /** More than a host has clusters. */
 const FOLDERS_MAX = 1_024
+const AGENTS_MAX = 1_024
+/** While an agent is being stopped. */
+const LOOK_EVERY_MS = 20
 const newsSchema: v.GenericSchema<unknown, KeeperNews> = v.variant('kind', [
   v.object({ kind: v.literal('here'), bootId: text, running: v.array(v.object({ name: text, pid: count })), ended: v.array(v.object(ended)) }),
   v.object({ kind: v.literal('said'), name: text, pid: count, message: v.unknown() }),
@@ -42,6 +47,7 @@ const startedSchema = v.object({ pid: count, program: v.exactOptional(text), sta
 export class RemoteHost implements Host {
   readonly via = 'ssh'
   readonly keepsAgents = true
+  whyAway: string | null = null
   private readonly options: RemoteHostOptions
   private readonly agents = new Map<string, RemoteAgent>()
   /** Those that have ended, by name: another console may start them again. */
@@ -49,8 +55,10 @@ export class RemoteHost implements Host {
   private unread = 0
   private shunnedUntilMs = 0
   private bootId: string | null = null
-  /** Who ran and who had ended when the connection was made. */
-  private found: Pick<Extract<KeeperNews, { kind: 'here' }>, 'running' | 'ended'> | null = null
+  /** The process of each agent that runs there, as the keeper has told it. */
+  private running = new Map<string, number>()
+  /** Who had ended when the connection was made; null before that. */
+  private endedBefore: readonly EndedAgent[] | null = null
   private client: ClientOf<KeeperContract> | null = null
   /** How the last try to reach the host ended. */
   private reached: Promise<Result<unknown>> = Promise.resolve(ok(null))
@@ -78,7 +86,10 @@ export class RemoteHost implements Host {
       write: (file, content) => this.call('folder.write', { folder: name, file, text: content }, v.null()),
       makeKey: (file, type) => this.call('folder.makeKey', { folder: name, file, type }, text),
       protect: (file) => this.call('folder.protect', { folder: name, file }, v.picklist(['missing', 'private', 'open'])),
-      remove: (kept = []) => this.call('folder.remove', { folder: name, kept: [...kept] }, v.null()),
+      remove: async (kept = []) => {
+        const stopped = await this.stopAgents(name)
+        return stopped.ok ? this.call('folder.remove', { folder: name, kept: [...kept] }, v.null()) : stopped
+      },
     }
   }
 
@@ -116,10 +127,26 @@ export class RemoteHost implements Host {
 
   async find(name: string): ReturnType<Host['start']> {
     const note = await readNote(this, name)
-    const { found } = this
     // A keeper of an earlier version would start what does not run.
-    if (found === null || found.running.some((each) => each.name === name)) return this.takeUp(name, true)
-    return fail('start-failed', restartSince(note, this, this.bootId) ?? endOf(found.ended.find((each) => each.name === name), this))
+    if (this.endedBefore === null || this.running.has(name)) return this.takeUp(name, true)
+    return fail('start-failed', this.whyDown(name, note) ?? 'It was stopped.')
+  }
+
+  /** Null if it was stopped on purpose. */
+  private whyDown(name: string, note: StartNote | null): string | null {
+    return restartSince(note, this, this.bootId) ?? endOf(this.endedBefore?.find((each) => each.name === name), this)
+  }
+
+  async stopAgents(folder: string): Promise<Result<null, HostCode>> {
+    // The keeper tells who runs before it answers anything.
+    const reached = await this.folders()
+    if (!reached.ok) return reached
+    const left = () => [...this.running].flatMap(([name, pid]) => (isWithin(folder, name) ? [{ name, pid }] : []))
+    for (const signal of ['SIGCONT', 'SIGKILL'] as const) {
+      for (const { name, pid } of left()) void Promise.all([this.call('agent.signal', { name, pid, signal }, v.null()), this.tell(name, pid, { kind: 'stop' })])
+      for (const endMs = performance.now() + AGENT_LIMITS.stopTimeoutMs; left().length > 0 && performance.now() < endMs;) await sleep(LOOK_EVERY_MS)
+    }
+    return left().length === 0 ? ok(null) : this.unreachable({ code: 'unreachable', message: 'a process there did not end.' })
   }
 
   private async takeUp(name: string, onlyLooks: boolean): ReturnType<Host['start']> {
@@ -141,7 +168,7 @@ export class RemoteHost implements Host {
     const build = await this.options.build?.()
     if (build === undefined) return ok(agent)
     if (program !== wanted) agent.newerBuild = newerBuild(await readNote(this, name), program, build)
-    else if (startedWith === null && !onlyLooks) agent.whyDown = restartSince(await replaceNote(this, name, { bootId: this.bootId, program, build }), this, this.bootId)
+    else if (startedWith === null && !onlyLooks) agent.whyDown = this.whyDown(name, await replaceNote(this, name, { bootId: this.bootId, program, build }))
     return ok(agent)
   }
 
@@ -183,7 +210,10 @@ export class RemoteHost implements Host {
     const client = createClient<KeeperContract>(() => {
       const reached = this.options.enter()
       this.reached = reached
-      return reached
+      return reached.then((entered) => {
+        this.whyAway = entered.ok ? null : entered.error.message
+        return entered
+      })
     })
     this.client = client
     client.open('agents.watch', {}, (news) => this.receive(news))
@@ -224,6 +254,8 @@ export class RemoteHost implements Host {
     const news = parsed.output
     if (news.kind === 'here') this.compare(news)
     else {
+      if (news.kind === 'ended') this.running.delete(news.name)
+      else if (this.running.size < AGENTS_MAX) this.running.set(news.name, news.pid)
       const agent = this.agents.get(news.name)
       if (agent?.pid !== news.pid) return this.returned(news)
       if (news.kind === 'ended') this.ended(news.name, agent, news)
@@ -245,11 +277,12 @@ export class RemoteHost implements Host {
   private compare({ bootId, running, ended }: Extract<KeeperNews, { kind: 'here' }>): void {
     const wasRestarted = this.bootId !== null && this.bootId !== bootId
     this.bootId = bootId
-    this.found = { running, ended }
+    this.running = new Map(running.slice(0, AGENTS_MAX).map(({ name, pid }) => [name, pid]))
+    this.endedBefore = ended
     for (const [name, agent] of [...this.agents]) {
       if (running.some((each) => each.name === name && each.pid === agent.pid)) continue
       const told = ended.find((each) => each.name === name && each.pid === agent.pid)
-      const why = wasRestarted ? `${this.name} was restarted.` : `The keeper on ${this.name} ended, and its members with it.`
+      const why = wasRestarted ? `${this.name} was restarted.` : `All processes of Quorate on ${this.name} ended.`
       this.ended(name, agent, told ?? { code: null, signal: null, why })
     }
   }

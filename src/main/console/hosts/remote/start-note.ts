@@ -35,6 +35,6 @@ export const newerBuild = (note: StartNote | null, running: string, own: string)
 export const restartSince = (note: StartNote | null, host: Host, bootId: string | null): string | null =>
   (bootId !== null && (note?.bootId ?? bootId) !== bootId ? `${host.name} was restarted.` : null)
 
-/** Says how a process ended, as far as its keeper remembers. */
-export const endOf = (ended: EndedAgent | undefined, host: Host): string =>
-  (ended?.code === 0 ? 'It was stopped.' : `Its process on ${host.name} has ended${ended === undefined ? '' : ` (${ended.signal ?? `exit code ${ended.code}`})`}.`)
+/** Says how a process ended, as far as its keeper remembers; null if it was told to. */
+export const endOf = (ended: EndedAgent | undefined, host: Host): string | null =>
+  (ended?.code === 0 ? null : `Its process on ${host.name} has ended${ended === undefined ? '' : ` (${ended.signal ?? `exit code ${ended.code}`})`}.`)
