@@ -13,6 +13,8 @@ export interface NodeView<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly machine: Machine
   /** What its disk has made durable since it last started, behind what was found then; where the run keeps account of it. */
   readonly durable?: readonly LogRecord[]
+  /** How many of the first durable records it has told the log to give back. */
+  readonly released?: number
 }
 
 export interface World<Machine extends ProtocolMachine = ProtocolMachine> {

@@ -20,6 +20,7 @@ export class SimulatedNode implements NodeView {
   readonly isByzantine: boolean
   readonly disk: SimulatedDisk
   durable: LogRecord[] = []
+  released = 0
   readonly random: Random
   incarnation = 0
   isUp = false

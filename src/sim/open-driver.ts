@@ -57,12 +57,24 @@ export function openDriver(
 function accountedFor(node: SimulatedNode, recovered: readonly RecoveredRecord[]): Storage {
   const { log } = node.disk
   const durable: LogRecord[] = [...recovered]
+  const locations = recovered.map(({ location }) => location)
   node.durable = durable
+  node.released = 0
   return {
-    append: (records, done) => log.append(records, (result) => {
-      if (result.ok) durable.push(...records)
-      done(result)
-    }),
-    read: (location) => log.read(location), release: (location) => { log.release(location) }, bytesUsed: () => log.bytesUsed(),
+    append: (records, done) => {
+      const placed = log.append(records, (result) => {
+        if (result.ok) {
+          durable.push(...records)
+          locations.push(...placed)
+        }
+        done(result)
+      })
+      return placed
+    },
+    release: (location) => {
+      while ((locations[node.released] ?? location) < location) node.released += 1
+      log.release(location)
+    },
+    read: (location) => log.read(location), bytesUsed: () => log.bytesUsed(),
   }
 }

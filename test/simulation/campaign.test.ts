@@ -63,7 +63,7 @@ describe('our own code', () => {
 const HANDFUL = [
   'raft/commit-older-term', 'raft/votes-twice', 'raft/append-acknowledged-before-durable', 'raft/commit-stops-early', 'paxos/accepts-below-promise',
   'paxos/adopts-first-reported', 'pbft/votes-by-message', 'session/reply-not-kept', 'raft/lease-from-answer', 'raft/first-of-several-configurations',
-  'paxos/own-promise-not-heeded',
+  'paxos/own-promise-not-heeded', 'pbft/released-before-stable-is-durable',
 ]
 
 /** The search begins at the seed that caught a rare bug last time, and goes round all others. */

@@ -232,7 +232,7 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/released-before-stable-is-durable', protocol: 'pbft',
     what: 'Records are given back when a checkpoint is stable, before its certificate is on disk.',
-    violates: 'No Contradiction: after a crash a replica knows neither the checkpoint nor what it said before it.',
+    violates: 'Garbage Collection: after a crash a replica would know neither the checkpoint nor what it said before it.',
     edits: [{ file: 'src/core/pbft/machine.ts', text: 'this.#locations.oldest(this.#state.durableStable)', instead: 'this.#locations.oldest(this.#state.stable.sequence)' }],
   },
 ] as const

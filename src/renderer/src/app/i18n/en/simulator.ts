@@ -113,6 +113,7 @@ export default {
       Validity: 'Nothing may be carried out that no client has asked for.',
       'Prepared Certificates Survive View Changes': 'What is committed in one view must be proposed again, at the same sequence number, in every later one.',
       'New Views Take the Highest Certificate': 'A new view must take, for each place, the prepared certificate of the highest view.',
+      'Garbage Collection': 'A replica may drop a certificate only after a stable checkpoint that covers it is on its disk.',
       Watermarks: 'A replica may accept nothing outside its window above the last stable checkpoint.',
       'Stable Checkpoints': 'A checkpoint must be the same on all replicas, and a stable one be held by a quorum.',
       'Views Are Monotonic': 'A replica may never go back to a view that it has left, not after a crash either.',

@@ -113,6 +113,7 @@ export default {
       Validity: '没有客户端请求过的内容不得执行。',
       'Prepared Certificates Survive View Changes': '在一个视图中提交的内容，必须在其后每个视图中以相同的序号再次提出。',
       'New Views Take the Highest Certificate': '新视图在每个位置都必须采用视图号最高的准备证书。',
+      'Garbage Collection': '只有覆盖某证书的稳定检查点已写入磁盘后，副本才可丢弃该证书。',
       Watermarks: '副本不得接受最后一个稳定检查点之上窗口以外的内容。',
       'Stable Checkpoints': '检查点在所有副本上必须相同，稳定检查点必须由一个法定人数持有。',
       'Views Are Monotonic': '副本绝不回到它已离开的视图，崩溃之后也不行。',
