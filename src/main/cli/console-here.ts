@@ -124,7 +124,7 @@ async function prepared(reached: Reached, first: NonNullable<ReachOptions['first
   return done
 }
 
-/** Whoever gave the command answers what hosts ask until it is done. */
+/** The person who gave the command answers what hosts ask until it is done. */
 export function attended({ client, release }: Reached): Reached {
   const end = attendConsole(client)
   return {

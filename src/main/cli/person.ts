@@ -1,4 +1,4 @@
-/** The person at the terminal: is told what goes on, and answers questions. Both on standard error, for the output belongs to whoever reads it. */
+/** The person at the terminal: is told what goes on, and answers questions. Both on standard error, for the output belongs to the program that reads it. */
 import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
 import { printable } from './outcome'
@@ -73,5 +73,5 @@ export function personAt({ input, output, interrupt }: Places): Person {
 
 let person: Person | null = null
 
-/** Whoever started this command. */
+/** The person who started this command. */
 export const personHere = (): Person => (person ??= personAt({ input: process.stdin, output: process.stderr, interrupt: () => process.kill(process.pid, 'SIGINT') }))

@@ -23,7 +23,7 @@ async function cableTo(port: number): Promise<{ readonly port: number; readonly 
   return { port: (cable.address() as AddressInfo).port, pull: () => { for (const end of ends) end.unpipe().pause() } }
 }
 
-it('after sleep a connection that still answers goes on, and a dead one is made anew', async () => {
+it('after sleep a connection that still answers goes on, and a dead one is made again', async () => {
   const { settings } = await startTestServer()
   const cable = await cableTo(settings.port)
   const { network } = openTestNetwork({ ...settings, port: cable.port, strictHostKeyChecking: 'no' })

@@ -1,4 +1,4 @@
-/** A machine that slept or has come into another network: its hosts are asked at once whether they still answer, and reached anew. */
+/** A machine that slept or has come into another network: its hosts are asked at once whether they still answer, and reached again. */
 import { networkInterfaces } from 'node:os'
 
 /** One look takes a tenth of a millisecond. */

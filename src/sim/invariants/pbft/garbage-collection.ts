@@ -10,7 +10,7 @@ const highestOf = (records: readonly LogRecord[], type: number): number => recor
 
 /**
  * A replica gives up a prepared certificate only after a stable checkpoint that covers it is on its disk. The log removes whole files only, so a crash
- * would seldom show what was given up too early.
+ * would rarely show what was given up too early.
  */
 export const garbageCollection = eachStep<PbftMachine>('Garbage Collection', 'Castro and Liskov, OSDI 1999, section 4.3', () => {
   const seen = new LastSeen<number>()
