@@ -235,7 +235,7 @@ export class RemoteHost implements Host {
   }
 
   private unreachable({ code, message, hint }: Failure): Result<never, OutOfReach> {
-    return fail(isOutOfReach(code) ? code : 'unreachable', `${this.name}: ${message}`, hint)
+    return fail(isOutOfReach(code) ? code : 'unreachable', message.split(/[ :]/, 1)[0] === this.name ? message : `${this.name}: ${message}`, hint)
   }
 
   /** A keeper that goes on saying what cannot be read is not listened to for a while. */
