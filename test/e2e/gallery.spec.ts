@@ -1,12 +1,11 @@
 /** The app's own gallery: every component with its states, in each theme and language, photographed. Development builds only. */
 import path from 'node:path'
-import AxeBuilder from '@axe-core/playwright'
 import { test as base, expect } from '@playwright/test'
 import { build, preview, type UserConfig } from 'vite'
 import config from '../../electron.vite.config'
 import { screenshotPath, temporaryFolder } from './support'
 import { sharedBrowser } from './support/fixtures'
-import { chooseLanguage, chooseTheme, type Language } from './support/story'
+import { accessibilityOf, chooseLanguage, chooseTheme, type Language } from './support/story'
 
 const LOOKS = [['en', 'dark'], ['zh-CN', 'light']] as const satisfies readonly (readonly [Language, string])[]
 
@@ -35,7 +34,7 @@ base('every component is shown with its states', async () => {
       await shown.setViewportSize({ width: 1360, height: 3200 })
       await shown.screenshot({ path: screenshotPath(`gallery-${theme}-${language}`) })
       await shown.setViewportSize({ width: 1360, height: 860 })
-      const report = await new AxeBuilder({ page: shown }).analyze()
+      const report = await accessibilityOf(shown)
       expect(report.violations.map(({ id, nodes }) => `${id}: ${nodes.map((node) => node.html).join(' | ')}`), `${theme}, ${language}`).toEqual([])
     }
     expect(errors).toEqual([])

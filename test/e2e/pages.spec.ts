@@ -1,7 +1,6 @@
 /** Every page, in each language and each theme: without accessibility violations, and photographed. */
-import AxeBuilder from '@axe-core/playwright'
 import { expect, screenshotPath, test } from './support'
-import { chooseLanguage, chooseTheme, sentence, startLocalCluster, type Language } from './support/story'
+import { accessibilityOf, chooseLanguage, chooseTheme, sentence, startLocalCluster, type Language } from './support/story'
 
 const CLUSTER_PAGES = ['topology', 'consensus', 'replication', 'alerts', 'events', 'lab'] as const
 /** Colours are those of the theme, names those of the language: no need to look at each pair. */
@@ -24,7 +23,7 @@ test('no page has an accessibility violation, in any language or theme', async (
       await expect(page.locator('main [aria-busy="true"]')).toHaveCount(0)
       const name = place.split('/').at(-1) || 'overview'
       await page.screenshot({ path: screenshotPath(`${name}-${theme}-${language}-${transport}`) })
-      const report = await new AxeBuilder({ page }).analyze()
+      const report = await accessibilityOf(page)
       for (const { id, nodes } of report.violations) for (const node of nodes) violations.add(`${name}, ${theme}, ${language}: ${id}: ${node.html}: ${node.failureSummary ?? ''}`)
     }
   }

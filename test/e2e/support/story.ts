@@ -1,4 +1,5 @@
 /** The steps that stories share, told through what a person sees. */
+import AxeBuilder from '@axe-core/playwright'
 import type { Locator, Page } from '@playwright/test'
 import { expect } from './fixtures'
 import { screenshotPath } from './places'
@@ -10,6 +11,9 @@ export const sentence = (page: Page): Locator => page.locator('header p[role="st
 
 /** What it says of a cluster of three that is well. */
 export const QUORATE = /^Quorate\. 3 of 3 voters agree on n\d in term \d+\. Can lose 1 more\.$/
+
+/** Runs every rule of axe in the page itself, which has no frames. Only violations are described: describing what passed takes most of the time. */
+export const accessibilityOf = (page: Page) => new AxeBuilder({ page }).setLegacyMode().options({ resultTypes: ['violations'] }).analyze()
 
 export async function inBothThemes(page: Page, name: string): Promise<void> {
   for (const scheme of ['light', 'dark'] as const) {
