@@ -88,8 +88,12 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await expect(page.getByRole('button', { name: /trust|connect/i })).toHaveCount(0)
   await inBothThemes(page, `hosts-changed-key-${transport}`)
   writeFileSync(host.knownHosts, known)
-  await page.getByRole('button', { name: 'Try again' }).click()
-  await expect(row).toContainText('Connected', { timeout: 30_000 })
+  // The console also tries again by itself, and the button goes once it has connected.
+  await expect(async () => {
+    const again = page.getByRole('button', { name: 'Try again' })
+    if (await again.isVisible()) await again.click({ timeout: 5_000 })
+    await expect(row).toContainText('Connected', { timeout: 5_000 })
+  }).toPass({ timeout: 45_000 })
   await expect(page.getByText('(not post-quantum), cipher')).toBeVisible()
   await expect(page.getByRole('slider', { name: 'In use' })).toHaveAttribute('aria-valuetext', /Memory\D+\d+ %/)
   await inBothThemes(page, `hosts-history-${transport}`)
