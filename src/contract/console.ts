@@ -4,6 +4,7 @@ import { enginesContract } from './engines'
 import { healthContract } from './health'
 import { historyContract } from './history'
 import { hostsContract } from './hosts'
+import { incidentsContract } from './incidents'
 import { loadContract } from './load'
 import { sandboxContract } from './sandbox'
 import { systemContract } from './system'
@@ -16,6 +17,7 @@ export const consoleContract = {
   ...hostsContract,
   ...historyContract,
   ...healthContract,
+  ...incidentsContract,
   ...systemContract,
 } as const
 export type ConsoleContract = typeof consoleContract

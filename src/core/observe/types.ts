@@ -10,6 +10,12 @@ export type MemberState = 'quorate' | 'at-risk' | 'no-quorum' | 'starting' | 'st
 /** behind: the console is late with reading what the members say, so what it knows is old. It says nothing about the members. */
 export type ClusterState = MemberState | 'behind'
 
+/**
+ * needs-you: writes have stopped, or one more loss stops them and the cluster is worse than it was built · watch: it is worse than it was built in
+ * any other way · well: as built, or stopped on purpose.
+ */
+export type Need = 'needs-you' | 'watch' | 'well'
+
 /** A state in words: a message key with its parameters, told in the user's language by the screen, in English by words.ts. */
 export interface Sentence {
   readonly key: string

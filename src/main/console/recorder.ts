@@ -4,9 +4,10 @@ import type { ClusterInfo } from '../../contract/clusters'
 import type { AlertState, healthContract } from '../../contract/health'
 import type { historyContract } from '../../contract/history'
 import { HOSTS_HISTORY } from '../../contract/hosts'
+import type { incidentsContract } from '../../contract/incidents'
 import type { LoadSample } from '../../contract/load'
 import type { Settings } from '../../contract/system'
-import type { Result } from '../../core/base'
+import { ok, type Result } from '../../core/base'
 import { shareOf, type HostFigures } from '../../core/host'
 import { isUnknown, type Measured } from '../../core/observation'
 import { hostIssuesOf, samplesOfLag, say, type HostWord, type Sample } from '../../core/observe'
@@ -38,7 +39,7 @@ const HISTORY_FILE = 'history.db'
 
 /** A database that is damaged, full or cannot be opened is told by a notice: the console runs without it. */
 export class Recorder {
-  readonly handlers: Handlers<typeof historyContract & typeof healthContract>
+  readonly handlers: Handlers<typeof historyContract & typeof healthContract & typeof incidentsContract>
   readonly health: Health
   private readonly given: RecorderOptions
   private readonly history: History | null
@@ -57,7 +58,7 @@ export class Recorder {
       notify: (alert) => this.notify(alert),
       onTransition: (alert, kind) => this.event(alertEvent(alert, kind, given.options.nowMs())),
     })
-    this.handlers = { ...historyHandlers(this.history), ...this.health.handlers }
+    this.handlers = { ...historyHandlers(this.history), ...this.health.handlers, 'incidents.list': () => ok([]), 'incidents.watch': () => ok(() => undefined) }
     this.history?.setRetention(given.settings().retentionDays)
     this.history?.onStatus(() => this.tellStatus())
     this.tellStatus()

@@ -1,0 +1,65 @@
+/** Incidents: one for each disturbance, with everything that followed from it. */
+import * as v from 'valibot'
+import type { Need, Sentence } from '../core/observe'
+import { call, stream } from './define'
+import { clusterId, timeMs } from './fields'
+
+export const INCIDENT_PART_KINDS = ['fault', 'member', 'election', 'link', 'alert', 'unseen'] as const
+export type IncidentPartKind = (typeof INCIDENT_PART_KINDS)[number]
+
+/** One line of how an incident went. */
+export interface IncidentPart {
+  readonly atMs: number
+  readonly kind: IncidentPartKind
+  readonly sentence: Sentence
+  /** Of the kind `alert`: which one. */
+  readonly alertId?: string
+}
+
+export interface IncidentCost {
+  /** Time without a leader, summed over the stretches that are over. */
+  readonly leaderlessMs: number
+  /** Null if somebody leads now. */
+  readonly leaderlessSinceMs: number | null
+  /** Requests of the console's own load, and the writes among them; null if no load ran, so that nobody counted. */
+  readonly requests: { readonly waited: number; readonly failed: number; readonly writesWaited: number; readonly writesFailed: number } | null
+}
+
+export interface Incident {
+  readonly id: string
+  readonly clusterId: string
+  readonly sinceMs: number
+  /** Null while it lasts. */
+  readonly untilMs: number | null
+  /** The worst that it has been. */
+  readonly need: Exclude<Need, 'well'>
+  /** For programs: `killed`, `partition`, `stepped-down`, or the code of an alert rule. docs/json.md lists them. */
+  readonly cause: string
+  /** The members that it is about. */
+  readonly nodeIds: readonly string[]
+  /** The faults of the Lab that caused it, by the ids that undo them; empty if it came by itself. */
+  readonly faultIds: readonly string[]
+  /** The card: first the cause, then who took over, what it cost, and what the console did not see. */
+  readonly what: readonly Sentence[]
+  /** Keys of sentences. */
+  readonly likelyCause: string
+  readonly advice: string
+  readonly cost: IncidentCost
+  /** Oldest first. Of a long incident the middle is left out; `counts` counts all. */
+  readonly parts: readonly IncidentPart[]
+  readonly counts: Readonly<Record<IncidentPartKind, number>>
+  /** Silences match all of it: it is in no count and notifies nobody. */
+  readonly isSilenced: boolean
+}
+
+export const INCIDENTS_LISTED_MAX = 1_000
+
+export const incidentsContract = {
+  /** Incidents that lasted at some time from `fromMs` to `toMs` (null: now), newest first. */
+  'incidents.list': call<readonly Incident[]>()(
+    v.object({ clusterId: v.nullable(clusterId), fromMs: timeMs, toMs: v.nullable(timeMs), limit: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(INCIDENTS_LISTED_MAX)) }),
+    [],
+  ),
+  /** Of all clusters: first each open incident, then each one that begins, changes or ends. */
+  'incidents.watch': stream<Incident>()(v.object({}), { policy: 'coalesce', itemsMax: INCIDENTS_LISTED_MAX }),
+} as const
