@@ -7,6 +7,7 @@ import { hostsContract } from './hosts'
 import { incidentsContract } from './incidents'
 import { loadContract } from './load'
 import { sandboxContract } from './sandbox'
+import { silencesContract } from './silences'
 import { systemContract } from './system'
 
 export const consoleContract = {
@@ -18,6 +19,7 @@ export const consoleContract = {
   ...historyContract,
   ...healthContract,
   ...incidentsContract,
+  ...silencesContract,
   ...systemContract,
 } as const
 export type ConsoleContract = typeof consoleContract

@@ -5,6 +5,11 @@ import { clusterId } from './fields'
 
 export type AlertPhase = 'pending' | 'firing' | 'resolved'
 
+export interface AlertMember {
+  readonly id: string
+  readonly name: string
+}
+
 export interface AlertState {
   readonly id: string
   readonly clusterId: string
@@ -14,6 +19,8 @@ export interface AlertState {
   readonly phase: AlertPhase
   readonly nodeId: string | null
   readonly peerId: string | null
+  /** Whom it is about. Alerts of earlier versions lack it: use `membersOf`. */
+  readonly members?: readonly AlertMember[]
   /** When the condition was first seen, when it began to fire, when it ended. */
   readonly sinceMs: number
   readonly firedAtMs: number | null
@@ -21,15 +28,25 @@ export interface AlertState {
   /** Last time the condition was seen to hold. */
   readonly seenAtMs: number
   readonly by: readonly string[]
+  /** The words that it fired with. */
   readonly sentence: { readonly key: string; readonly parameters: Readonly<Record<string, string | number>> }
   readonly cause: string
   readonly advice: string
   readonly acknowledged: { readonly atMs: number; readonly note: string } | null
+  /** Null if no silence in force quiets it. */
   readonly silencedUntilMs: number | null
 }
 
+export const membersOf = ({ members, nodeId, peerId }: Pick<AlertState, 'members' | 'nodeId' | 'peerId'>): readonly AlertMember[] =>
+  members ?? [nodeId, peerId].flatMap((id) => (id === null ? [] : [{ id, name: id }]))
+
+/** Only these alerts count. */
+export const isRinging = ({ phase, silencedUntilMs }: AlertState): boolean => phase === 'firing' && silencedUntilMs === null
+
 export interface AlertRule {
   readonly code: string
+  /** The user has changed it here: for this cluster, or for all if none was asked for. */
+  readonly isChanged?: boolean
   readonly enabled: boolean
   /** The condition must hold this long before it fires, and be gone this long before it is resolved. */
   readonly pendingForMs: number
@@ -40,6 +57,15 @@ export interface AlertRule {
 }
 
 const durationMs = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(24 * 3600_000))
+export const ruleFields = { enabled: v.boolean(), pendingForMs: durationMs, resolveAfterMs: durationMs, notify: v.boolean(), limit: v.nullable(v.pipe(v.number(), v.finite(), v.minValue(0))) }
+export type RuleChange = v.InferOutput<v.ObjectSchema<typeof ruleFields, undefined>>
+
+export const RULE_SET_NAMES = ['local', 'same-site', 'wan'] as const
+export type RuleSetName = (typeof RULE_SET_NAMES)[number]
+
+/** Left out: the defaults, which hold for all clusters. */
+const ruleScope = { clusterId: v.exactOptional(clusterId) }
+const ruleCode = v.pipe(v.string(), v.maxLength(64))
 
 export const healthContract = {
   /** Alerts that are pending or firing, and the resolved ones of the range asked for, newest first. */
@@ -47,13 +73,12 @@ export const healthContract = {
   /** The alerts as they stood at a past moment. */
   'health.at': call<readonly AlertState[]>()(v.object({ clusterId: v.nullable(clusterId), atMs: v.number() }), []),
   'health.acknowledge': call<null>()(v.object({ alertId: v.string(), note: v.pipe(v.string(), v.maxLength(500)) }), []),
-  'health.silence': call<null>()(v.object({ alertId: v.string(), forMs: v.pipe(v.number(), v.integer(), v.minValue(60_000), v.maxValue(30 * 24 * 3600_000)) }), []),
-  'health.unsilence': call<null>()(v.object({ alertId: v.string() }), []),
-  'health.rules': call<readonly AlertRule[]>()(v.object({}), []),
-  'health.setRule': call<null>()(
-    v.object({ code: v.string(), enabled: v.boolean(), pendingForMs: durationMs, resolveAfterMs: durationMs, notify: v.boolean(), limit: v.nullable(v.pipe(v.number(), v.minValue(0))) }),
-    [],
-  ),
+  'health.rules': call<readonly AlertRule[]>()(v.object(ruleScope), []),
+  'health.setRule': call<null>()(v.object({ ...ruleScope, code: ruleCode, ...ruleFields }), []),
+  'health.resetRule': call<null>()(v.object({ ...ruleScope, code: ruleCode }), []),
+  /** The ready set of a cluster; null if it follows the defaults. */
+  'health.ruleSet': call<RuleSetName | null>()(v.object({ clusterId }), []),
+  'health.useRuleSet': call<null>()(v.object({ clusterId, set: v.nullable(v.picklist(RULE_SET_NAMES)) }), []),
   /** All pending and firing alerts of all clusters, whenever one changes. */
   'health.watch': stream<readonly AlertState[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
 } as const

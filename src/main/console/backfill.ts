@@ -37,7 +37,7 @@ export interface BackfillOptions {
   readonly history: History
   /** Returns the members of a cluster that run on other hosts. */
   readonly members: (clusterId: string) => readonly KeptMember[]
-  readonly thresholds: () => Thresholds
+  readonly thresholds: (clusterId: string) => Thresholds
   readonly nowMs: () => number
   readonly log: Pick<Log, 'error'>
 }
@@ -71,7 +71,7 @@ export class Backfill {
   heard({ clusterId, atMs, source, reachability }: NodeObservation): void {
     const { history, members, thresholds, nowMs, log } = this.options
     if (source.path !== 'ssh' || members(clusterId).length === 0) return
-    const usualMs = this.clusters.has(clusterId) ? thresholds().staleAfterMs : 0
+    const usualMs = this.clusters.has(clusterId) ? thresholds(clusterId).staleAfterMs : 0
     const progress = this.progressOf(clusterId)
     if (progress.recordedAtMs !== null && atMs - progress.recordedAtMs > usualMs) {
       history.breakOff(clusterId)
@@ -128,7 +128,7 @@ export class Backfill {
       return { member, rest, next: await rest.next() }
     }))
     const before = history.moment(clusterId, hole.fromMs)
-    const replay = createReplay(clusterId, before.ok ? before.value.expected : [], thresholds())
+    const replay = createReplay(clusterId, before.ok ? before.value.expected : [], thresholds(clusterId))
     const firstAtMs = Math.min(...sources.map(timeOf))
     const unrecorded = sources.filter((each) => timeOf(each) >= hole.toMs).map(({ member }) => member)
     let batch: Settled[] = []

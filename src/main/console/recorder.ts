@@ -6,15 +6,16 @@ import type { historyContract } from '../../contract/history'
 import { HOSTS_HISTORY } from '../../contract/hosts'
 import type { incidentsContract } from '../../contract/incidents'
 import type { LoadSample } from '../../contract/load'
+import type { silencesContract } from '../../contract/silences'
 import type { Settings } from '../../contract/system'
-import { ok, type Result } from '../../core/base'
+import { ok } from '../../core/base'
 import { shareOf, type HostFigures } from '../../core/host'
 import { isUnknown, type Measured } from '../../core/observation'
 import { hostIssuesOf, samplesOfLag, say, type HostWord, type Sample } from '../../core/observe'
 import type { Handlers } from '../../wire/handlers'
 import { Backfill, type BackfillOptions } from './backfill'
 import { recordedEvent, type NewEvent } from './events'
-import { Health, type AlertPersistence, type AlertTransition } from './health'
+import { Health, type AlertPersistence, type AlertTransition, type KeptList } from './health'
 import { historyHandlers, openHistory, type History } from './history'
 import type { Settled } from './live'
 import type { ConsoleOptions } from './options'
@@ -25,8 +26,8 @@ export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thre
   readonly directory: string
   readonly notices: Notices
   readonly settings: () => Settings
-  /** The rules of alerts as the user has set them. */
-  readonly rules: { get(): unknown; put(rules: unknown): Result<null> }
+  /** Opens what the user has set about alerts. */
+  readonly kept: (name: 'alert-rules' | 'silences') => KeptList
   readonly cluster: (clusterId: string) => ClusterInfo | null
   /** What the hosts of a cluster say. */
   readonly hosts: (clusterId: string) => readonly HostWord[]
@@ -39,7 +40,7 @@ const HISTORY_FILE = 'history.db'
 
 /** A database that is damaged, full or cannot be opened is told by a notice: the console runs without it. */
 export class Recorder {
-  readonly handlers: Handlers<typeof historyContract & typeof healthContract & typeof incidentsContract>
+  readonly handlers: Handlers<typeof historyContract & typeof healthContract & typeof silencesContract & typeof incidentsContract>
   readonly health: Health
   private readonly given: RecorderOptions
   private readonly history: History | null
@@ -52,7 +53,8 @@ export class Recorder {
     this.backfill = this.history && new Backfill({ history: this.history, members: given.members, thresholds: given.thresholds, nowMs: given.options.nowMs, log: given.options.log })
     this.health = new Health({
       alerts: this.history?.alerts ?? NOT_KEPT,
-      rules: given.rules,
+      kept: given.kept,
+      isKnown: (clusterId) => given.cluster(clusterId) !== null,
       nowMs: given.options.nowMs,
       isPaused: (clusterId) => given.cluster(clusterId)?.paused ?? true,
       notify: (alert) => this.notify(alert),
@@ -75,7 +77,7 @@ export class Recorder {
     // That members of a cluster go down while it is stopped on purpose is no news.
     if (!this.given.cluster(clusterId)?.paused) this.history?.recordEvents(events.map(recordedEvent))
     // A console that is behind knows nothing new: no alert begins or ends by that.
-    if (derivation.state !== 'behind') this.health.observe({ ...derivation, issues: [...derivation.issues, ...hostIssuesOf(clusterId, this.given.hosts(clusterId), this.health.thresholds())] })
+    if (derivation.state !== 'behind') this.health.observe({ ...derivation, issues: [...derivation.issues, ...hostIssuesOf(clusterId, this.given.hosts(clusterId), this.health.thresholds(clusterId))] })
   }
 
   event(event: NewEvent): void {

@@ -7,6 +7,8 @@ import { fail, ok } from '../../core/base'
 import { parseFromAgent } from '../../contract/agent'
 import type { ClusterInfo } from '../../contract/clusters'
 import { consoleContract, type ConsoleContract } from '../../contract/console'
+import type { ConsoleSentenceKey } from '../../contract/console-sentences'
+import { isRinging } from '../../contract/health'
 import type { LoadState } from '../../contract/load'
 import type { SandboxState } from '../../contract/sandbox'
 import { SETTINGS_DEFAULTS, settingsSchema, type SystemStatus } from '../../contract/system'
@@ -111,12 +113,13 @@ export class ConsoleService {
     this.registry = createRegistry(list, () => this.lists.publish(this.registry.list()))
     this.takeUpOldRecords()
     this.recorder = new Recorder({
-      options, directory: directory.path, notices: this.notices, settings: () => this.settings.get(), thresholds: () => this.thresholds(),
+      options, directory: directory.path, notices: this.notices, settings: () => this.settings.get(), thresholds: (clusterId) => this.thresholds(clusterId),
       members: (clusterId) => this.sandbox.cluster(clusterId)?.file.nodes.flatMap((node) => (node.host ? [{ ...node, host: this.hosts.remote(node.host) }] : [])) ?? [],
-      rules: this.alertRules(), hosts: (clusterId) => this.usedHosts.wordsOn(clusterId), cluster: (clusterId) => this.registry.get(clusterId),
+      kept: (name) => this.document(`${name}.json`, v.array(v.unknown()), [], `notice.${name}-set-aside`),
+      hosts: (clusterId) => this.usedHosts.wordsOn(clusterId), cluster: (clusterId) => this.registry.get(clusterId),
     })
     this.recorder.health.onChange(() => this.tellBadge())
-    this.live = createLive({ nowMs, delayMs: () => this.sleep.delayMs(), thresholds: () => this.thresholds(), onSettled: (settled) => this.settled(settled) })
+    this.live = createLive({ nowMs, delayMs: () => this.sleep.delayMs(), thresholds: (clusterId) => this.thresholds(clusterId), onSettled: (settled) => this.settled(settled) })
     this.desk = createQuestionDesk(openAllowedCommands(directory.path, nowMs), openKeptSecrets(directory.path, options.secrets, options))
     this.hosts = new Hosts({
       local: localHost({ directory: directory.file('sandboxes'), fork: options.forkAgent, parse: parseFromAgent, log }),
@@ -126,7 +129,7 @@ export class ConsoleService {
     this.sandbox = this.openSandbox()
     this.engines = this.openEngines()
     this.usedHosts = this.openUsedHosts()
-    this.sleep = watchForSleep({ nowMs, onBeat: () => this.live.tick(), onGap: (fromMs, toMs) => this.slept(fromMs, toMs) })
+    this.sleep = watchForSleep({ nowMs, onBeat: () => { this.recorder.health.tick(); this.live.tick() }, onGap: (fromMs, toMs) => this.slept(fromMs, toMs) })
     this.roaming = followNetworks(this.hosts, this.usedHosts)
     this.handlers = this.assemble()
     log.info(`The console keeps its data in ${directory.path}.`)
@@ -221,19 +224,14 @@ export class ConsoleService {
     else options.log.warn(`${opened.error.message} ${opened.error.hint ?? ''}`)
   }
 
-  private document<Schema extends v.GenericSchema>(name: string, schema: Schema, fallback: v.InferOutput<Schema>, noticeKey: `notice.${'settings' | 'clusters' | 'engines' | 'alert-rules'}-set-aside`) {
+  private document<Schema extends v.GenericSchema>(name: string, schema: Schema, fallback: v.InferOutput<Schema>, noticeKey: ConsoleSentenceKey) {
     const document = openDocument(this.directory.file(name), schema, fallback, this.options.nowMs)
     if (document.setAsideAs !== null) this.notices.raise(noticeKey, 'warning', noticeKey, { file: document.setAsideAs })
     return document
   }
 
-  private thresholds(): Thresholds {
-    return this.recorder.health.thresholds(thresholdsFor(this.settings.get().pollIntervalMs))
-  }
-
-  private alertRules(): { get(): unknown; put(rules: unknown): Result<null> } {
-    const document = this.document('alert-rules.json', v.array(v.unknown()), [], 'notice.alert-rules-set-aside')
-    return { get: () => document.get(), put: (rules) => document.set(v.parse(v.array(v.unknown()), rules)) }
+  private thresholds(clusterId: string): Thresholds {
+    return this.recorder.health.thresholds(clusterId, thresholdsFor(this.settings.get().pollIntervalMs))
   }
 
   private openSandbox(): Sandbox {
@@ -328,7 +326,7 @@ export class ConsoleService {
 
   /** Figures for the tray, when they change. */
   private tellBadge(): void {
-    const alerts = this.recorder.health.open().filter((alert) => alert.phase === 'firing' && (alert.silencedUntilMs ?? 0) < this.options.nowMs())
+    const alerts = this.recorder.health.open().filter(isRinging)
     const states = this.registry.list().flatMap((cluster) => (cluster.paused ? [] : [this.live.state(cluster.id)]))
     const badge = badgeOf(alerts.length, states)
     if (this.badge?.firing === badge.firing && this.badge.worst === badge.worst) return

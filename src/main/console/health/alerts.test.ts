@@ -19,7 +19,7 @@ interface Tick {
 }
 
 const stepAt = ({ atMs, seen, tells }: Tick, change: Partial<AlertStep> = {}): AlertStep => ({
-  clusterId: 'c1', atMs, issues: seen && tells ? [issue()] : [], canTell: () => tells, paused: false, rules, ...change,
+  clusterId: 'c1', atMs, issues: seen && tells ? [issue()] : [], canTell: () => tells, paused: false, rules, about: () => ({ silencedUntilMs: null }), ...change,
 })
 
 function run(ticks: readonly Tick[]): { phases: string[]; fired: number; book: AlertBook } {

@@ -31,13 +31,11 @@ export interface TrackedAlert {
 
 export interface AlertBook {
   readonly open: ReadonlyMap<string, TrackedAlert>
-  /** By issue: an alert that comes back within its silence stays silent. */
-  readonly silencedUntilMs: ReadonlyMap<string, number>
   readonly lastStepMs: number | null
   readonly settledAtMs: number
 }
 
-export const EMPTY_BOOK: AlertBook = { open: new Map(), silencedUntilMs: new Map(), lastStepMs: null, settledAtMs: Number.NEGATIVE_INFINITY }
+export const EMPTY_BOOK: AlertBook = { open: new Map(), lastStepMs: null, settledAtMs: Number.NEGATIVE_INFINITY }
 
 export interface AlertStep {
   readonly clusterId: string
@@ -48,6 +46,8 @@ export interface AlertStep {
   /** Stopped on purpose: open alerts end, and none is raised. */
   readonly paused: boolean
   readonly rules: ReadonlyMap<string, AlertRule>
+  /** Whom an issue is about, and whether it is silenced. */
+  readonly about: (issue: HealthIssue) => Pick<AlertState, 'members' | 'silencedUntilMs'>
 }
 
 export interface AlertOutcome {
@@ -57,20 +57,22 @@ export interface AlertOutcome {
   readonly fired: readonly AlertState[]
 }
 
-const wordsOf = ({ severity, sentence, by, cause, advice }: AlertState): string => JSON.stringify([severity, sentence, by, cause, advice])
+const wordsOf = ({ severity, sentence, by, cause, advice, silencedUntilMs }: AlertState): string => JSON.stringify([severity, sentence, by, cause, advice, silencedUntilMs])
 
-function begin(issue: HealthIssue, atMs: number, silencedUntilMs: number | null): AlertState {
+function begin(issue: HealthIssue, atMs: number): AlertState {
   return {
     id: `${issue.clusterId}/${issue.key}/${atMs}`, clusterId: issue.clusterId, issueKey: issue.key, code: issue.code, severity: issue.severity, phase: 'pending',
     nodeId: issue.nodeId ?? null, peerId: issue.peerId ?? null, sinceMs: atMs, firedAtMs: null, resolvedAtMs: null, seenAtMs: atMs,
-    by: issue.by, sentence: issue.sentence, cause: issue.cause, advice: issue.advice, acknowledged: null, silencedUntilMs,
+    by: issue.by, sentence: issue.sentence, cause: issue.cause, advice: issue.advice, acknowledged: null, silencedUntilMs: null,
   }
 }
 
-function hold(tracked: TrackedAlert, issue: HealthIssue, rule: AlertRule, atMs: number, countedMs: number): TrackedAlert {
+function hold(tracked: TrackedAlert, issue: HealthIssue, rule: AlertRule, { atMs, about }: AlertStep, countedMs: number): TrackedAlert {
   const heldMs = tracked.present && tracked.told ? tracked.heldMs + countedMs : tracked.heldMs
   const { severity, by, sentence, cause, advice } = issue
-  const told: AlertState = { ...tracked.alert, severity, by, sentence, cause, advice, seenAtMs: atMs }
+  // An alert keeps the words it fired with.
+  const words = tracked.alert.phase === 'pending' && { by, sentence, cause, advice }
+  const told: AlertState = { ...tracked.alert, ...words, ...about(issue), severity, seenAtMs: atMs }
   const fires = told.phase === 'pending' && heldMs >= rule.pendingForMs
   return { alert: fires ? { ...told, phase: 'firing', firedAtMs: atMs } : told, present: true, told: true, heldMs, goneMs: 0 }
 }
@@ -94,7 +96,7 @@ function watchedSince({ lastStepMs, settledAtMs }: AlertBook, atMs: number): { c
 function next(tracked: TrackedAlert, issue: HealthIssue | undefined, step: AlertStep, countedMs: number): TrackedAlert {
   const rule = step.rules.get(tracked.alert.code)
   if (step.paused || rule?.enabled !== true) return { ...tracked, alert: resolve(tracked.alert, step.atMs) }
-  if (issue !== undefined) return hold(tracked, issue, rule, step.atMs, countedMs)
+  if (issue !== undefined) return hold(tracked, issue, rule, step, countedMs)
   return step.canTell(tracked.alert) ? miss(tracked, rule, step.atMs, countedMs) : { ...tracked, told: false }
 }
 
@@ -102,7 +104,6 @@ function next(tracked: TrackedAlert, issue: HealthIssue | undefined, step: Alert
 export function stepAlerts(book: AlertBook, step: AlertStep): AlertOutcome {
   const { countedMs, settledAtMs } = watchedSince(book, step.atMs)
   const open = new Map<string, TrackedAlert>()
-  const silenced = new Map([...book.silencedUntilMs].filter(([, untilMs]) => untilMs > step.atMs))
   const changed: AlertState[] = []
   const fired: AlertState[] = []
   const issues = new Map(step.issues.map((issue) => [issue.key, issue]))
@@ -116,28 +117,20 @@ export function stepAlerts(book: AlertBook, step: AlertStep): AlertOutcome {
   for (const issue of issues.values()) {
     const rule = step.rules.get(issue.code)
     if (step.paused || rule?.enabled !== true || book.open.has(issue.key) || open.size >= ALERT_LIMITS.openMax) continue
-    const alert = begin(issue, step.atMs, silenced.get(issue.key) ?? null)
-    settle(null, hold({ alert, present: false, told: false, heldMs: 0, goneMs: 0 }, issue, rule, step.atMs, 0))
+    const alert = begin(issue, step.atMs)
+    settle(null, hold({ alert, present: false, told: false, heldMs: 0, goneMs: 0 }, issue, rule, step, 0))
   }
-  return { book: { open, silencedUntilMs: silenced, lastStepMs: step.atMs, settledAtMs }, changed, fired }
+  return { book: { open, lastStepMs: step.atMs, settledAtMs }, changed, fired }
 }
 
 /** The book as it was left: what was firing fires on without being told again, and clocks start anew. */
 export function reopenBook(alerts: readonly AlertState[]): AlertBook {
   const open = new Map(alerts.filter((alert) => alert.phase !== 'resolved').map((alert) => [alert.issueKey, { alert, present: false, told: false, heldMs: 0, goneMs: 0 }]))
-  const silencedUntilMs = new Map(alerts.flatMap((alert) => (alert.silencedUntilMs === null ? [] : [[alert.issueKey, alert.silencedUntilMs] as const])))
-  return { ...EMPTY_BOOK, open, silencedUntilMs }
+  return { ...EMPTY_BOOK, open }
 }
 
-/** What the user says of an alert: acknowledged, silenced. Null: there is no such alert open. */
-export function amend(book: AlertBook, alertId: string, change: Partial<Pick<AlertState, 'acknowledged' | 'silencedUntilMs'>>): { book: AlertBook; alert: AlertState } | null {
-  for (const [key, tracked] of book.open) {
-    if (tracked.alert.id !== alertId) continue
-    const alert = { ...tracked.alert, ...change }
-    const silencedUntilMs = new Map(book.silencedUntilMs)
-    if (alert.silencedUntilMs === null) silencedUntilMs.delete(key)
-    else silencedUntilMs.set(key, alert.silencedUntilMs)
-    return { book: { ...book, open: new Map(book.open).set(key, { ...tracked, alert }), silencedUntilMs }, alert }
-  }
-  return null
+/** Returns the book with other states of some of its open alerts: acknowledged, silenced. */
+export function amend(book: AlertBook, alerts: readonly AlertState[]): AlertBook {
+  const amended = new Map(alerts.map((alert) => [alert.issueKey, alert]))
+  return { ...book, open: new Map([...book.open].map(([key, tracked]) => [key, { ...tracked, alert: amended.get(key) ?? tracked.alert }])) }
 }

@@ -1,14 +1,15 @@
 import { describe, expect, test } from 'vitest'
 import type { AlertState } from '../../../contract/health'
-import { ok } from '../../../core/base'
+import { SILENCE_LIMITS, type NewSilence } from '../../../contract/silences'
 import type { ClusterDerivation, HealthIssue, TopologyNode } from '../../../core/observe'
 import { unknown } from '../../../core/observation'
 import { Health, type AlertPersistence } from './health'
+import { keptIn } from './kept-list.fixture'
 
 const MINUTE = 60_000
 
 /** A store that outlives the console, and a console on top of it that can be started again. */
-function world(): {
+function world(files = new Map<string, unknown[]>()): {
   readonly clock: { nowMs: number }
   readonly told: string[]
   readonly transitions: string[]
@@ -26,11 +27,10 @@ function world(): {
     at: (_clusterId, atMs) => latest(atMs).filter(({ phase }) => phase !== 'resolved'),
   }
   const [told, transitions, paused]: [string[], string[], Set<string>] = [[], [], new Set()]
-  let rules: unknown
   return {
     clock, told, transitions, paused, saved,
     start: () => new Health({
-      alerts, rules: { get: () => rules, put: (value) => { rules = structuredClone(value); return ok(null) } }, nowMs: () => clock.nowMs,
+      alerts, kept: keptIn(files), isKnown: (id) => id !== 'gone', nowMs: () => clock.nowMs,
       isPaused: (id) => paused.has(id), notify: (alert) => told.push(alert.issueKey), onTransition: (alert, kind) => transitions.push(`${kind} ${alert.issueKey}`),
     }),
   }
@@ -41,7 +41,7 @@ const failed = (nodeId: string): HealthIssue => ({
   sentence: { key: 'issue.node-failed', parameters: { name: nodeId, whyKey: 'reachability.timeout' } }, cause: 'cause.not-told', advice: 'advice.check-node',
 })
 const node = (id: string, stale: boolean): TopologyNode => ({
-  id, name: id, endpoint: '', role: unknown('unreachable'), reachability: 'ok', voter: true, expected: true, stale, heardAtMs: 0, fence: unknown('unreachable'),
+  id, name: `name of ${id}`, endpoint: '', role: unknown('unreachable'), reachability: 'ok', voter: true, expected: true, stale, heardAtMs: 0, fence: unknown('unreachable'),
 })
 function derivation(atMs: number, issues: readonly HealthIssue[], stale: readonly string[] = []): ClusterDerivation {
   return {
@@ -98,22 +98,12 @@ describe('alerts of a console', () => {
     expect(list(health)).toEqual([])
   })
 
-  test('silenced ones stay silent when they come back, also after a restart, until the time is up', () => {
+  test('keep the words they fired with', () => {
     const here = world()
-    let health = here.start()
+    const health = here.start()
     watch(here, health, 5, [failed('n1')])
-    const id = health.open()[0]?.id ?? ''
-    expect(health.handlers['health.silence']({ alertId: id, forMs: 10 * MINUTE }).ok).toBe(true)
-    watch(here, health, 5, [])
-    watch(here, health, 5, [failed('n1')])
-    watch(here, health, 5, [])
-    health = here.start()
-    watch(here, health, 5, [failed('n1')])
-    expect([here.told.length, list(health)]).toEqual([1, ['node-failed:n1 firing']])
-    watch(here, health, 5, [])
-    here.clock.nowMs += 11 * MINUTE
-    watch(here, health, 15, [failed('n1')])
-    expect(here.told.length).toBe(2)
+    watch(here, health, 5, [{ ...failed('n1'), sentence: failed('n2').sentence }])
+    expect(health.open()).toMatchObject([{ sentence: failed('n1').sentence, seenAtMs: here.clock.nowMs }])
   })
 
   test('are acknowledged, and an unknown one is not', () => {
@@ -147,7 +137,7 @@ describe('alerts of a console', () => {
     expect(health.handlers['health.setRule']({ ...rule, code: 'high-latency', limit: 40 }).ok).toBe(true)
     expect(health.handlers['health.setRule']({ ...rule, code: 'no-such' })).toMatchObject({ ok: false, error: { code: 'not-found' } })
     watch(here, health, 1, [failed('n1')])
-    expect([list(health), here.told, here.start().thresholds().highLatencyMs]).toEqual([['node-failed:n1 firing'], [], 40])
+    expect([list(health), here.told, here.start().thresholds('c1').highLatencyMs]).toEqual([['node-failed:n1 firing'], [], 40])
   })
 
   test('a paused cluster has none, and one that is gone keeps none', () => {
@@ -172,4 +162,80 @@ describe('alerts of a console', () => {
     watch(here, health, 10, [])
     expect(heard).toEqual([[], ['pending'], ['firing']])
   })
+})
+
+describe('silences', () => {
+  const silence = (here: ReturnType<typeof world>, health: Health, wanted: Partial<NewSilence>) =>
+    health.handlers['silences.add']({ clusterId: null, members: [], rule: null, reason: 'new disk', fromMs: null, untilMs: here.clock.nowMs + MINUTE, ...wanted })
+  const quiet = (health: Health): string => health.open().flatMap((alert) => (alert.silencedUntilMs === null ? [] : [alert.issueKey])).sort().join(' ')
+  const { nodeId: _nodeId, ...ofCluster } = failed('')
+  const ISSUES = [
+    { ...failed('n1'), key: 'dead' }, { ...failed('n3'), key: 'link', code: 'link-failed', peerId: 'n1' },
+    { ...ofCluster, key: 'partition', code: 'link-failed', nodeIds: ['n1', 'n2'] }, { ...ofCluster, key: 'quorum', code: 'quorum-lost' },
+  ] as const
+
+  test.each<[Partial<NewSilence>[], string]>([
+    [[{}], 'dead link partition quorum'],
+    [[{ clusterId: 'c2' }], ''],
+    [[{ members: ['n1'] }], 'dead link'],
+    [[{ members: ['name of n1'] }, { members: ['n2'] }], 'dead link partition'],
+    [[{ clusterId: 'c1', members: ['n1'], rule: 'link-failed' }], 'link'],
+  ])('%j quiets "%s", also after a restart', (wanted, expected) => {
+    const here = world()
+    const health = here.start()
+    watch(here, health, 1, ISSUES)
+    for (const each of wanted) silence(here, health, each)
+    expect([quiet(health), quiet(here.start())]).toEqual([expected, expected])
+  })
+
+  test('a maintenance window begins and ends by itself, and watchers hear both', () => {
+    const here = world()
+    const health = here.start()
+    watch(here, health, 5, [failed('n1')])
+    const heard: boolean[] = []
+    health.onChange(() => heard.push(health.isSilenced('c1', 'n1', null)))
+    silence(here, health, { members: ['name of n1'], fromMs: here.clock.nowMs + 10_000 })
+    watch(here, health, 70, [failed('n1')])
+    expect(heard).toEqual([false, true, false])
+    expect(here.transitions.slice(1)).toEqual(['alert-silenced node-failed:n1', 'alert-unsilenced node-failed:n1'])
+  })
+
+  test('an alert that begins in a silence is quiet until that is ended', () => {
+    const here = world()
+    const health = here.start()
+    const added = silence(here, health, {})
+    watch(here, health, 5, [failed('n1')])
+    expect(quiet(health)).toBe('node-failed:n1')
+    const end = () => health.handlers['silences.end']({ silenceId: added.ok ? added.value.id : '' }).ok
+    expect([end(), quiet(health), end()]).toEqual([true, '', false])
+  })
+
+  test('one that cannot match, is over, has no real end or is one too many is refused', () => {
+    const here = world()
+    const health = here.start()
+    for (const wanted of [{ rule: 'no-such' }, { clusterId: 'gone' }, { untilMs: 5 }, { untilMs: 1e15 }]) expect(silence(here, health, wanted).ok).toBe(false)
+    expect(Array.from({ length: SILENCE_LIMITS.silencesMax + 1 }, () => silence(here, health, {}).ok).indexOf(false)).toBe(SILENCE_LIMITS.silencesMax)
+  })
+
+  test('an alert that an earlier version silenced stays quiet', () => {
+    const here = world()
+    const health = here.start()
+    watch(here, health, 5, [failed('n1')])
+    for (const alert of health.open()) here.saved.push([{ ...alert, silencedUntilMs: here.clock.nowMs + MINUTE }, here.clock.nowMs])
+    expect(quiet(here.start())).toBe('node-failed:n1')
+  })
+})
+
+test('a cluster has its own changes over its set, and its set over the defaults of an older file', () => {
+  const rule = { code: 'high-latency', enabled: true, pendingForMs: 5_000, resolveAfterMs: 10_000, notify: false, limit: 40 }
+  const here = world(new Map([['alert-rules', [rule, 'nonsense']]]))
+  const { handlers } = here.start()
+  const limits = () => ['c1', 'c2'].map((clusterId) => here.start().thresholds(clusterId).highLatencyMs)
+  handlers['health.setRule']({ ...rule, clusterId: 'c1', notify: true })
+  handlers['health.useRuleSet']({ clusterId: 'c1', set: 'wan' })
+  expect([limits(), here.start().rule('c1', rule.code)?.notify]).toEqual([[500, 40], true])
+  handlers['health.setRule']({ ...rule, clusterId: 'c1', limit: 700 })
+  expect(limits()).toEqual([700, 40])
+  handlers['health.resetRule']({ clusterId: 'c1', code: rule.code })
+  expect(limits()).toEqual([500, 40])
 })

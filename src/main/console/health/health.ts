@@ -1,11 +1,15 @@
 /** Alerts of all clusters: the book of each, the calls of a window, what is kept and what is notified. */
-import type { AlertRule, AlertState, healthContract } from '../../../contract/health'
+import { isRinging, membersOf, type AlertMember, type AlertRule, type AlertState, type healthContract } from '../../../contract/health'
+import { quietUntilMs, type Silence, type silencesContract } from '../../../contract/silences'
 import { fail, ok, type Result } from '../../../core/base'
-import type { ClusterDerivation, Thresholds } from '../../../core/observe'
+import type { ClusterDerivation, HealthIssue, Thresholds } from '../../../core/observe'
 import type { CommonErrorCode } from '../../../contract/define'
 import type { Handlers } from '../../../wire/handlers'
 import { amend, EMPTY_BOOK, reopenBook, stepAlerts, type AlertBook } from './alerts'
-import { changedRule, rulesFrom, storedRules, thresholdsOf } from './rules'
+import type { KeptList } from './kept-list'
+import { noSuchRule, RuleBook } from './rule-book'
+import { thresholdsOf } from './rules'
+import { Silences } from './silences'
 
 /** Where alerts are kept. The history's `alerts` is one. Nothing here throws. */
 export interface AlertPersistence {
@@ -21,8 +25,9 @@ export interface AlertPersistence {
 
 export interface HealthPorts {
   readonly alerts: AlertPersistence
-  /** The rules as the user has set them. */
-  readonly rules: { get(): unknown; put(value: unknown): Result<null> }
+  /** Opens what the user has set. */
+  readonly kept: (name: 'alert-rules' | 'silences') => KeptList
+  readonly isKnown: (clusterId: string) => boolean
   /** Console clock, milliseconds since 1970. */
   readonly nowMs: () => number
   /** Stopped on purpose: no alerts are raised. */
@@ -36,30 +41,32 @@ export interface HealthPorts {
 export type AlertTransition = 'alert-fired' | 'alert-resolved' | 'alert-acknowledged' | 'alert-silenced' | 'alert-unsilenced'
 
 const SEVERITIES = ['critical', 'warning', 'info']
-/** How far back silences of resolved alerts are looked for at start: the longest there are. */
-const SILENCE_MS_MAX = 30 * 24 * 3_600_000
-const SILENCES_READ_MAX = 1_000
 
 const gravestFirst = (left: AlertState, right: AlertState): number =>
   Number(right.phase === 'firing') - Number(left.phase === 'firing') || SEVERITIES.indexOf(left.severity) - SEVERITIES.indexOf(right.severity) || right.sinceMs - left.sinceMs
 const newestFirst = (left: AlertState, right: AlertState): number => (right.firedAtMs ?? right.sinceMs) - (left.firedAtMs ?? left.sinceMs)
-const noSuchAlert = fail('not-found', 'There is no such open alert.', 'It may have been resolved meanwhile.')
 
 export class Health {
   private readonly ports: HealthPorts
   private readonly books = new Map<string, AlertBook>()
   private readonly listeners = new Set<() => void>()
-  private rules: ReadonlyMap<string, AlertRule>
+  private readonly rules: RuleBook
+  private readonly silences: Silences
+  /** The members of each cluster, as they were last observed. */
+  private readonly members = new Map<string, readonly AlertMember[]>()
+  /** The silences that the open alerts were last held against. */
+  private inForce: readonly Silence[]
 
   /** Takes up the alerts that were open when the console last ran; they are not notified again. */
   constructor(ports: HealthPorts) {
     this.ports = ports
-    this.rules = new Map(rulesFrom(ports.rules.get()).map((rule) => [rule.code, rule]))
-    const nowMs = ports.nowMs()
-    const silent = ports.alerts.resolved(null, nowMs - SILENCE_MS_MAX, SILENCES_READ_MAX).filter((alert) => (alert.silencedUntilMs ?? 0) > nowMs)
-    const perCluster = new Map<string, AlertState[]>()
-    for (const alert of [...silent, ...ports.alerts.open()]) perCluster.set(alert.clusterId, [...(perCluster.get(alert.clusterId) ?? []), alert])
-    for (const [clusterId, alerts] of perCluster) this.books.set(clusterId, reopenBook(alerts))
+    this.rules = new RuleBook(ports.kept('alert-rules'))
+    this.silences = new Silences(ports.kept('silences'), ports.nowMs)
+    const left = ports.alerts.open()
+    this.silences.takeUp(left)
+    this.inForce = this.silences.inForce()
+    const open = left.map((alert) => ({ ...alert, silencedUntilMs: quietUntilMs(this.inForce, alert) }))
+    for (const clusterId of new Set(open.map((alert) => alert.clusterId))) this.books.set(clusterId, reopenBook(open.filter((alert) => alert.clusterId === clusterId)))
   }
 
   readonly handlers = {
@@ -68,34 +75,54 @@ export class Health {
       return ok([...this.open(clusterId ?? undefined), ...resolved].sort(newestFirst).slice(0, limit))
     },
     'health.at': ({ clusterId, atMs }) => ok([...this.ports.alerts.at(clusterId, atMs)].sort(gravestFirst)),
-    'health.acknowledge': ({ alertId, note }) => this.amend(alertId, { acknowledged: { atMs: this.ports.nowMs(), note } }, 'alert-acknowledged'),
-    'health.silence': ({ alertId, forMs }) => this.amend(alertId, { silencedUntilMs: this.ports.nowMs() + forMs }, 'alert-silenced'),
-    'health.unsilence': ({ alertId }) => this.amend(alertId, { silencedUntilMs: null }, 'alert-unsilenced'),
-    'health.rules': () => ok([...this.rules.values()]),
-    'health.setRule': (change) => {
-      const before = this.rules.get(change.code)
-      if (before === undefined) return fail('not-found', `There is no rule for ${change.code}.`)
-      const rules = new Map(this.rules).set(change.code, changedRule(before, change))
-      const kept = this.ports.rules.put(storedRules([...rules.values()]))
-      if (!kept.ok) return fail('internal', kept.error.message, kept.error.hint)
-      this.rules = rules
+    'health.acknowledge': ({ alertId, note }) => {
+      const found = this.open().find(({ id }) => id === alertId)
+      if (found === undefined) return fail('not-found', 'There is no such open alert.', 'It may have been resolved meanwhile.')
+      const alert = { ...found, acknowledged: { atMs: this.ports.nowMs(), note } }
+      this.amend(alert.clusterId, [alert])
+      this.ports.onTransition(alert, 'alert-acknowledged')
+      this.changed()
       return ok(null)
+    },
+    'health.rules': ({ clusterId = null }) => this.refuse(clusterId) ?? ok([...this.rules.of(clusterId).values()]),
+    'health.setRule': ({ clusterId = null, code, ...change }) => this.refuse(clusterId) ?? this.rules.change(clusterId, code, change),
+    'health.resetRule': ({ clusterId = null, code }) => this.refuse(clusterId) ?? this.rules.change(clusterId, code, {}),
+    'health.ruleSet': ({ clusterId }) => ok(this.rules.setOf(clusterId)),
+    'health.useRuleSet': ({ clusterId, set }) => this.refuse(clusterId) ?? this.rules.useSet(clusterId, set),
+    'silences.list': () => ok(this.silences.list()),
+    'silences.add': (wanted) => {
+      if (wanted.rule !== null && !this.rules.of(null).has(wanted.rule)) return noSuchRule(wanted.rule)
+      const added = this.refuse(wanted.clusterId) ?? this.silences.add(wanted)
+      this.applySilences()
+      return added
+    },
+    'silences.end': ({ silenceId }) => {
+      const ended = this.silences.end(silenceId)
+      this.applySilences()
+      return ended
+    },
+    'silences.watch': (_input, sink) => {
+      let told = this.silences.list()
+      sink.push(told)
+      return ok(this.onChange(() => { if (told !== this.silences.list()) sink.push((told = this.silences.list())) }))
     },
     'health.watch': (_input, sink) => {
       const push = (): void => sink.push(this.open())
       push()
       return ok(this.onChange(push))
     },
-  } satisfies Handlers<typeof healthContract>
+  } satisfies Handlers<typeof healthContract & typeof silencesContract>
 
   /** The state of a cluster now. Call it for each new derivation, and each second where there is none. */
   observe(derivation: ClusterDerivation): void {
     const { clusterId, issues, state, topology } = derivation
     const atMs = derivation.atMs
+    this.members.set(clusterId, topology.nodes)
+    this.tick()
     const before = this.books.get(clusterId) ?? EMPTY_BOOK
     const stale = new Set(topology.nodes.flatMap((node) => (node.stale ? [node.id] : [])))
     const { book, changed, fired } = stepAlerts(before, {
-      clusterId, atMs, issues, rules: this.rules, paused: this.ports.isPaused(clusterId),
+      clusterId, atMs, issues, rules: this.rules.of(clusterId), paused: this.ports.isPaused(clusterId), about: (issue) => this.about(issue),
       canTell: ({ nodeId, peerId }) => {
         if (nodeId !== null && stale.has(nodeId)) return false
         return peerId !== null ? !stale.has(peerId) : nodeId !== null || state !== 'unknown'
@@ -106,14 +133,13 @@ export class Health {
     // What only reads differently is shown, but is no transition to keep.
     const kept = changed.filter((alert) => {
       const was = before.open.get(alert.issueKey)?.alert
-      return was?.phase !== alert.phase || was.severity !== alert.severity
+      return was?.phase !== alert.phase || was.severity !== alert.severity || was.silencedUntilMs !== alert.silencedUntilMs
     })
     if (kept.length > 0) this.ports.alerts.save(kept, atMs)
     for (const alert of kept) if (alert.phase === 'resolved' && alert.firedAtMs !== null) this.ports.onTransition(alert, 'alert-resolved')
     for (const alert of fired) {
       this.ports.onTransition(alert, 'alert-fired')
-      const silenced = alert.silencedUntilMs !== null && alert.silencedUntilMs > atMs
-      if (!silenced && this.rules.get(alert.code)?.notify === true) this.ports.notify(alert)
+      if (alert.silencedUntilMs === null && this.rule(clusterId, alert.code)?.notify === true) this.ports.notify(alert)
     }
     this.changed()
   }
@@ -125,10 +151,27 @@ export class Health {
   }
 
   /** What to derive with, so that issues appear at the limits of the rules. */
-  thresholds(base?: Thresholds): Thresholds {
-    return thresholdsOf([...this.rules.values()], base)
+  thresholds(clusterId: string, base?: Thresholds): Thresholds {
+    return thresholdsOf([...this.rules.of(clusterId).values()], base)
   }
 
+  /** The rule as it holds for a cluster; null if there is none of this code. */
+  rule(clusterId: string, code: string): AlertRule | null {
+    return this.rules.of(clusterId).get(code) ?? null
+  }
+
+  /** Whether an alert of this rule about this member would be quiet now. Null is matched only by silences that name no member, or no rule. */
+  isSilenced(clusterId: string, nodeId: string | null, code: string | null): boolean {
+    return quietUntilMs(this.inForce, { clusterId, nodeId, code, peerId: null, members: this.named(clusterId, nodeId === null ? [] : [nodeId]) }) !== null
+  }
+
+  /** Lets silences begin and end. Call it each second. */
+  tick(): void {
+    const inForce = this.silences.inForce()
+    if (inForce.length !== this.inForce.length || inForce.some((each, i) => each !== this.inForce[i])) this.applySilences()
+  }
+
+  /** Tells when an alert or a silence has changed, begun or ended. */
   onChange(listener: () => void): () => void {
     this.listeners.add(listener)
     return () => this.listeners.delete(listener)
@@ -138,7 +181,10 @@ export class Health {
   forget(clusterId: string): void {
     const atMs = this.ports.nowMs()
     const ended = this.open(clusterId).map((alert): AlertState => ({ ...alert, phase: 'resolved', resolvedAtMs: atMs }))
-    if (!this.books.delete(clusterId)) return
+    this.books.delete(clusterId)
+    this.members.delete(clusterId)
+    this.rules.forget(clusterId)
+    this.silences.forget(clusterId)
     if (ended.length > 0) this.ports.alerts.save(ended, atMs)
     this.changed()
   }
@@ -148,17 +194,39 @@ export class Health {
     for (const clusterId of [...this.books.keys()]) if (!clusterIds.includes(clusterId)) this.forget(clusterId)
   }
 
-  private amend(alertId: string, change: Partial<Pick<AlertState, 'acknowledged' | 'silencedUntilMs'>>, kind: AlertTransition): Result<null, CommonErrorCode> {
-    for (const [clusterId, book] of this.books) {
-      const amended = amend(book, alertId, change)
-      if (amended === null) continue
-      this.books.set(clusterId, amended.book)
-      this.ports.alerts.save([amended.alert], this.ports.nowMs())
-      this.ports.onTransition(amended.alert, kind)
-      this.changed()
-      return ok(null)
+  /** Null if the cluster is known, or none is named. */
+  private refuse(clusterId: string | null): Result<never, CommonErrorCode> | null {
+    return clusterId === null || this.ports.isKnown(clusterId) ? null : fail('not-found', 'There is no such cluster.', 'It may have been removed.')
+  }
+
+  private named(clusterId: string, ids: readonly string[]): AlertMember[] {
+    const known = this.members.get(clusterId) ?? this.open(clusterId).flatMap(membersOf)
+    return ids.map((id) => ({ id, name: known.find((each) => each.id === id)?.name ?? id }))
+  }
+
+  private about({ clusterId, code, nodeId, peerId, nodeIds }: HealthIssue & { readonly nodeIds?: readonly string[] }): Pick<AlertState, 'members' | 'silencedUntilMs'> {
+    const members = this.named(clusterId, nodeIds ?? [nodeId, peerId].filter((id) => id !== undefined))
+    return { members, silencedUntilMs: quietUntilMs(this.inForce, { clusterId, code, nodeId: nodeId ?? null, peerId: peerId ?? null, members }) }
+  }
+
+  private applySilences(): void {
+    this.inForce = this.silences.inForce()
+    for (const clusterId of this.books.keys()) {
+      const changes = this.open(clusterId).flatMap((was) => {
+        const silencedUntilMs = quietUntilMs(this.inForce, was)
+        return silencedUntilMs === was.silencedUntilMs ? [] : [{ was, alert: { ...was, silencedUntilMs } }]
+      })
+      if (changes.length > 0) this.amend(clusterId, changes.map(({ alert }) => alert))
+      for (const { was, alert } of changes) {
+        if (isRinging(was) !== isRinging(alert)) this.ports.onTransition(alert, isRinging(was) ? 'alert-silenced' : 'alert-unsilenced')
+      }
     }
-    return noSuchAlert
+    this.changed()
+  }
+
+  private amend(clusterId: string, alerts: readonly AlertState[]): void {
+    this.books.set(clusterId, amend(this.books.get(clusterId) ?? EMPTY_BOOK, alerts))
+    this.ports.alerts.save(alerts, this.ports.nowMs())
   }
 
   private changed(): void {

@@ -1,4 +1,3 @@
-import * as v from 'valibot'
 import type { AlertRule } from '../../../contract/health'
 import { DEFAULT_THRESHOLDS, type IssueCode, type Thresholds } from '../../../core/observe'
 
@@ -31,35 +30,6 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
   rule('host-cpu', 300_000, 60_000, false, { value: DEFAULT_THRESHOLDS.hostCpuShare, unit: 'share' }),
   rule('host-clock', 15_000, 60_000, true, { value: DEFAULT_THRESHOLDS.hostClockMs, unit: 'ms' }),
 ]
-
-const storedRule = v.object({
-  code: v.string(), enabled: v.boolean(), pendingForMs: v.pipe(v.number(), v.minValue(0)), resolveAfterMs: v.pipe(v.number(), v.minValue(0)),
-  notify: v.boolean(), limit: v.nullable(v.pipe(v.number(), v.minValue(0))),
-})
-
-export type RuleChange = v.InferOutput<typeof storedRule>
-
-/** The rule after a change. A rule without a limit gets none, and one with a limit keeps it where none is given. */
-export function changedRule(before: AlertRule, change: RuleChange): AlertRule {
-  const { enabled, pendingForMs, resolveAfterMs, notify } = change
-  const limit = before.limit === null || change.limit === null ? before.limit : { ...before.limit, value: change.limit }
-  return { code: before.code, enabled, pendingForMs, resolveAfterMs, notify, limit }
-}
-
-/** Defaults, with what was stored of them; what does not parse is left out. */
-export function rulesFrom(stored: unknown): AlertRule[] {
-  const changes = new Map<string, RuleChange>()
-  for (const each of Array.isArray(stored) ? (stored as unknown[]) : []) {
-    const parsed = v.safeParse(storedRule, each)
-    if (parsed.success) changes.set(parsed.output.code, parsed.output)
-  }
-  return DEFAULT_RULES.map((each) => {
-    const change = changes.get(each.code)
-    return change === undefined ? each : changedRule(each, change)
-  })
-}
-
-export const storedRules = (rules: readonly AlertRule[]): RuleChange[] => rules.map((each) => ({ ...each, limit: each.limit?.value ?? null }))
 
 /** The thresholds that derivations must use, so that an issue appears at the limit its rule states. */
 export function thresholdsOf(rules: readonly AlertRule[], base: Thresholds = DEFAULT_THRESHOLDS): Thresholds {

@@ -24,7 +24,7 @@ export interface LiveOptions {
   readonly nowMs: () => number
   /** How late this process is with reading what members say. */
   readonly delayMs: () => number
-  readonly thresholds: () => Thresholds
+  readonly thresholds: (clusterId: string) => Thresholds
   readonly onSettled: (settled: Settled) => void
 }
 
@@ -45,7 +45,7 @@ const unheard = (clusterId: string, atMs: number): Entry => ({
 })
 
 function viewOf(entry: Entry, { nowMs, delayMs, thresholds }: Omit<LiveOptions, 'onSettled'>): ClusterView {
-  const limits = thresholds()
+  const limits = thresholds(entry.moment.clusterId)
   // As far as the members were heard: what they say now may still wait to be read.
   const moment = { ...entry.moment, atMs: nowMs() - delayMs() }
   return { moment, derivation: derive(moment, nowMs(), limits, entry.earlier), thresholds: limits }

@@ -1,4 +1,5 @@
 export { useAlerts } from './alerts/alerts'
+export { useSilences } from './alerts/silences'
 export { useClusters } from './clusters/clusters'
 export { useEngines } from './clusters/useEngines'
 export { useCommands, usePalette, type Command } from './commands/commands'

@@ -6,6 +6,7 @@ import { consoleContract, type ConsoleContract } from '../../../../contract/cons
 import type { AlertState } from '../../../../contract/health'
 import { LOAD_DEFAULTS } from '../../../../contract/load'
 import type { SandboxState } from '../../../../contract/sandbox'
+import { isInForce, quietUntilMs, type Silence } from '../../../../contract/silences'
 import { SETTINGS_DEFAULTS, type SystemStatus } from '../../../../contract/system'
 import { optionsOf, PROTOCOLS } from '../../../../core/protocols'
 import { channelPair, type Channel } from '../../../../wire/channel'
@@ -29,6 +30,7 @@ interface Member {
 class World {
   members: Member[] = []
   settings = SETTINGS_DEFAULTS
+  silences: readonly Silence[] = []
   /** What was said of alerts, by their id. */
   readonly said = new Map<string, Partial<AlertState>>()
   readonly listeners = new Set<() => void>()
@@ -53,7 +55,7 @@ class World {
 
   alerts(clusterId: string | null, atMs: number): readonly AlertState[] {
     const found = this.members.filter(({ info }) => clusterId === null || info.id === clusterId).flatMap(({ cluster }) => alertsAt(cluster, atMs))
-    return found.map((alert) => ({ ...alert, ...this.said.get(alert.id) }))
+    return found.map((alert) => ({ ...alert, ...this.said.get(alert.id), silencedUntilMs: quietUntilMs(this.silences.filter((each) => isInForce(each, atMs)), alert) }))
   }
 
   /** Calls `look` now and at every tick, until the stream ends. */
@@ -168,8 +170,17 @@ function pastHandlers(world: World): Some {
     'health.list': ({ clusterId }) => ok(world.alerts(clusterId, Date.now())),
     'health.at': ({ clusterId, atMs }) => ok(world.alerts(clusterId, atMs)),
     'health.acknowledge': ({ alertId, note }) => say(alertId, { acknowledged: { atMs: Date.now(), note } }),
-    'health.silence': ({ alertId, forMs }) => say(alertId, { silencedUntilMs: Date.now() + forMs }),
-    'health.unsilence': ({ alertId }) => say(alertId, { silencedUntilMs: null }),
+    'silences.add': (wanted) => {
+      const silence = { ...wanted, id: crypto.randomUUID(), fromMs: wanted.fromMs ?? Date.now(), createdAtMs: Date.now() }
+      world.silences = [silence, ...world.silences.filter(({ id }) => id !== wanted.replaces)]
+      return ok(silence)
+    },
+    'silences.end': ({ silenceId }) => {
+      world.silences = world.silences.filter(({ id }) => id !== silenceId)
+      return ok(null)
+    },
+    'silences.watch': (_input, sink) => world.watch(sink, () => world.silences),
+    'health.ruleSet': () => ok(null),
     'health.rules': () => ok([]),
     'health.watch': (_input, sink) => world.watch(sink, () => world.alerts(null, Date.now()).map((alert) => ({ ...alert, seenAtMs: 0 }))),
   }

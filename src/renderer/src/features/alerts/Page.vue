@@ -57,7 +57,7 @@ const shown = computed<readonly { readonly id: string; readonly alerts: readonly
         <div v-else class="list">
           <AlertCard
             v-for="alert of list.alerts" :key="alert.id" :alert="alert" :now-ms="time.atMs" :view-ms="time.viewMs" :name-of="nameOf" :busy="alerts.busy.value === alert.id"
-            @acknowledge="alerts.acknowledge(alert.id, $event)" @silence="alerts.silence(alert.id, $event)" @unsilence="alerts.unsilence(alert.id)" @open="time.goTo"
+            @acknowledge="alerts.acknowledge(alert.id, $event)" @open="time.goTo"
             @refill="(nodeId) => (asking = { kind: 'refill', nodeId })"
           />
         </div>

@@ -57,8 +57,6 @@ export function useClusterAlerts(clusterId: string) {
   return {
     lists, failure, busy,
     acknowledge: (alertId: string, note: string) => say(alertId, t('alerts.failed.acknowledge'), () => client.call('health.acknowledge', { alertId, note })),
-    silence: (alertId: string, forMs: number) => say(alertId, t('alerts.failed.silence'), () => client.call('health.silence', { alertId, forMs })),
-    unsilence: (alertId: string) => say(alertId, t('alerts.failed.unsilence'), () => client.call('health.unsilence', { alertId })),
   }
 }
 
