@@ -23,8 +23,8 @@ export interface DesktopApi {
    * it. When that port closes the service has ended and is started again: ask again for a new one.
    */
   connect(): void
-  /** Called with a cluster's id when the person clicked a notification of it. A later listener replaces an earlier one. */
-  onShowCluster(listener: (clusterId: string) => void): void
+  /** Called when the person clicked a notification of a cluster, or of one of its incidents. A later listener replaces an earlier one. */
+  onShowCluster(listener: (clusterId: string, incidentId: string | null) => void): void
 }
 
 /** Channels between the preload script and the main process; there are no others. */
@@ -34,6 +34,6 @@ export const DESKTOP_CHANNELS = {
   connect: 'desktop.connect',
   /** From the main process, with one port. */
   port: 'desktop.port',
-  /** From the main process, with a cluster's id. */
+  /** From the main process, with a cluster's id, and an incident's id or null. */
   showCluster: 'desktop.showCluster',
 } as const

@@ -3,7 +3,7 @@ export type ToHost =
   | { readonly kind: 'ready' }
   /** Fork one agent process; the host answers `forked` with a port to it, or `fork-failed`. */
   | { readonly kind: 'fork-agent'; readonly id: number; readonly name: string }
-  | { readonly kind: 'notify'; readonly title: string; readonly body: string; readonly clusterId: string | null; readonly critical: boolean }
+  | { readonly kind: 'notify'; readonly title: string; readonly body: string; readonly clusterId: string | null; readonly incidentId?: string; readonly critical: boolean }
   | { readonly kind: 'seal'; readonly id: number; readonly text: string }
   | { readonly kind: 'unseal'; readonly id: number; readonly sealed: string }
   /** Figures for the tray and the dock badge. */

@@ -7,9 +7,12 @@ ipcRenderer.on(DESKTOP_CHANNELS.port, (event) => {
   window.postMessage(PORT_MESSAGE, window.location.origin, [...event.ports])
 })
 
-let showCluster: ((clusterId: string) => void) | null = null
-ipcRenderer.on(DESKTOP_CHANNELS.showCluster, (_event, clusterId: unknown) => {
-  if (typeof clusterId === 'string') showCluster?.(clusterId)
+type Listener = Parameters<DesktopApi['onShowCluster']>[0]
+/** A notification may open the window: then its click comes before the page listens. */
+let early: Parameters<Listener> | null = null
+let showCluster: Listener = (...target) => void (early = target)
+ipcRenderer.on(DESKTOP_CHANNELS.showCluster, (_event, clusterId: unknown, incidentId: unknown) => {
+  if (typeof clusterId === 'string') showCluster(clusterId, typeof incidentId === 'string' ? incidentId : null)
 })
 
 const api: DesktopApi = {
@@ -19,6 +22,8 @@ const api: DesktopApi = {
   connect: () => ipcRenderer.send(DESKTOP_CHANNELS.connect),
   onShowCluster: (listener) => {
     showCluster = listener
+    if (early) listener(...early)
+    early = null
   },
 }
 contextBridge.exposeInMainWorld(DESKTOP_API, api)

@@ -6,6 +6,8 @@ export interface Notification {
   readonly title: string
   readonly body: string
   readonly clusterId: string | null
+  /** A press on the notification opens the card of this incident. */
+  readonly incidentId?: string
   readonly critical: boolean
 }
 

@@ -41,7 +41,7 @@ export class Desktop {
         configuration: { kind: 'configure', dataDirectory: settings.dataDirectory, version: app.getVersion(), nativeBinding, firstCluster: settings.firstCluster },
       },
       {
-        notify: (notice) => notify(notice, (clusterId) => this.show(clusterId), settings.log),
+        notify: (notice) => notify(notice, () => this.show(notice.clusterId, notice.incidentId), settings.log),
         badge: ({ firing }) => void app.setBadgeCount(firing),
         theme: (theme) => this.#setTheme(theme),
         gaveUp: (reason) => void this.#ask(this.#words.consoleGone, reason ?? this.#words.consoleGoneDetail, () => this.#console.startAgain()),
@@ -73,11 +73,11 @@ export class Desktop {
     return window
   }
 
-  /** Brings the window to the front, opening it if there is none, on a cluster if one is named. */
-  show(clusterId: string | null = null): void {
+  /** Brings the window to the front, opening it if there is none, on a cluster or an incident if one is named. */
+  show(clusterId: string | null = null, incidentId: string | null = null): void {
     const window = this.#window ?? this.#open()
     if (clusterId === null) bringToFront(window)
-    else showCluster(window, clusterId)
+    else showCluster(window, clusterId, incidentId)
   }
 
   #setTheme(theme: 'system' | 'light' | 'dark'): void {

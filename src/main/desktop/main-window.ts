@@ -101,9 +101,11 @@ export function bringToFront(window: BrowserWindow): void {
   window.focus()
 }
 
-export function showCluster(window: BrowserWindow, clusterId: string | null): void {
+export function showCluster(window: BrowserWindow, clusterId: string, incidentId: string | null): void {
   bringToFront(window)
-  if (clusterId !== null) window.webContents.send(DESKTOP_CHANNELS.showCluster, clusterId)
+  const send = (): void => window.webContents.send(DESKTOP_CHANNELS.showCluster, clusterId, incidentId)
+  if (window.webContents.isLoading()) window.webContents.once('did-stop-loading', send)
+  else send()
 }
 
 export const preloadScript = (out: string): string => path.join(out, 'preload', 'index.cjs')

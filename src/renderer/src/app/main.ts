@@ -6,7 +6,7 @@ import '../ui/tokens.css'
 import '../ui/base.css'
 import '../ui/controls.css'
 import { connectConsole, desktopApi } from '../bridge'
-import { provideConsole } from '../composables'
+import { provideConsole, useTime } from '../composables'
 import App from './App.vue'
 import { paintTheme, recalled } from './appearance'
 import { reportErrors } from './errors'
@@ -30,7 +30,10 @@ async function start(): Promise<void> {
   app.use(createPinia()).use(i18n as unknown as Plugin).use(router)
   reportErrors(app)
   app.mount('#app')
-  desktopApi()?.onShowCluster((clusterId) => void router.push({ name: 'topology', params: { clusterId } }))
+  desktopApi()?.onShowCluster((clusterId, incident) => {
+    useTime().goLive()
+    void router.push({ params: { clusterId }, ...(incident === null ? { name: 'topology' } : { name: 'alerts', query: { incident } }) })
+  })
 }
 
 void start()

@@ -21,6 +21,7 @@ export const ENGLISH_WORDS = {
   unknown: 'Unknown', close: 'Close', cancel: 'Cancel', dismiss: 'Dismiss', loading: 'Loading', required: 'required',
   more: 'Increase', less: 'Decrease', retry: 'Try again', notifications: 'Notifications',
   ago: '{age} ago', now: 'now', epoch: 'Term {term}', saidBy: 'Said by {name}', saidAt: 'at {time}, {age}', staleFor: 'Stale: last heard {age}',
+  copy: 'Copy', copied: 'Copied', notCopied: 'Not copied',
   typeToConfirm: 'Type “{name}” to confirm',
 }
 

@@ -2,9 +2,9 @@
 /** A host that was never seen: is its key the right one? */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { ChevronRight, CircleCheck, CircleX, Copy } from 'lucide-vue-next'
+import { ChevronRight, CircleCheck, CircleX } from 'lucide-vue-next'
 import type { HostQuestion } from '../../../../contract/hosts'
-import { Button, Dialog, Field, TextInput } from '../../ui'
+import { Button, CopyButton, Dialog, Field, TextInput } from '../../ui'
 import { compare, groupsOf, keyFileOf } from './fingerprint'
 import { useSettled } from './settled'
 
@@ -14,10 +14,8 @@ const { t } = useI18n()
 const PASTED_CHARACTERS_MAX = 400
 const isSettled = useSettled()
 const pasted = ref('')
-const copied = ref(false)
 const comparison = computed(() => compare(pasted.value, props.question.fingerprint))
 const mayTrust = computed(() => isSettled.value && (comparison.value === 'none' || comparison.value === 'same'))
-const copy = (): void => void navigator.clipboard.writeText(props.question.fingerprint).then(() => (copied.value = true), () => undefined)
 </script>
 
 <template>
@@ -25,7 +23,7 @@ const copy = (): void => void navigator.clipboard.writeText(props.question.finge
     <div class="parts">
       <div class="key">
         <p class="type">{{ t('hosts.newKey.type', { type: question.type }) }}</p>
-        <Button size="s" @press="copy"><template #icon><Copy :size="13" aria-hidden="true" /></template>{{ copied ? t('hosts.newKey.copied') : t('hosts.newKey.copy') }}</Button>
+        <CopyButton :text="question.fingerprint" />
         <!-- Gaps are drawn, so that copying gives the fingerprint whole. -->
         <p class="fingerprint" :aria-label="question.fingerprint"><span v-for="(group, at) in groupsOf(question.fingerprint)" :key="at">{{ group }}</span></p>
       </div>

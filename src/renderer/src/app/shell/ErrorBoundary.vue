@@ -4,7 +4,7 @@ import { onErrorCaptured, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { Bug } from 'lucide-vue-next'
-import { Button } from '../../ui'
+import { Button, CopyButton } from '../../ui'
 import { breaksPage, errorText } from '../errors'
 
 const { t } = useI18n()
@@ -12,7 +12,6 @@ const route = useRoute()
 const router = useRouter()
 const failure = shallowRef<unknown>(null)
 const attempt = ref(0)
-const copied = ref(false)
 onErrorCaptured((error, _instance, info) => {
   if (!breaksPage(info)) return true
   console.error(error)
@@ -21,14 +20,10 @@ onErrorCaptured((error, _instance, info) => {
 })
 function retry(): void {
   failure.value = null
-  copied.value = false
   attempt.value += 1
 }
 watch(() => route.fullPath, retry)
 const reload = (): void => location.reload()
-const copy = async (): Promise<void> => {
-  await navigator.clipboard.writeText(errorText(failure.value)).then(() => (copied.value = true), () => undefined)
-}
 </script>
 
 <template>
@@ -44,7 +39,7 @@ const copy = async (): Promise<void> => {
     <details>
       <summary>{{ t('shell.error.details') }}</summary>
       <pre tabindex="0">{{ errorText(failure) }}</pre>
-      <Button size="s" @press="copy">{{ copied ? t('shell.error.copied') : t('shell.error.copy') }}</Button>
+      <CopyButton :text="errorText(failure)" />
     </details>
   </div>
   <slot v-else :key="attempt" />

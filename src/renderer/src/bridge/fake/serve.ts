@@ -15,6 +15,7 @@ import type { Handlers, StreamSink } from '../../../../wire/handlers'
 import { serveChannel } from '../../../../wire/serve'
 import { idsOf, momentOf, outageOf, type FakeCluster } from './cluster'
 import { hostsOf, WAYS } from './hosts'
+import { incidentsOf } from './incidents'
 import { alertsAt, eventsOf, fits, seriesOf, viewOf } from './past'
 import { SCENES, type PlannedCluster, type SceneName } from './scenes'
 
@@ -186,6 +187,18 @@ function pastHandlers(world: World): Some {
   }
 }
 
+function incidentHandlers(world: World): Some {
+  const all = () => world.members.flatMap(({ cluster }) => incidentsOf(cluster, Date.now())).sort((one, other) => other.sinceMs - one.sinceMs)
+  return {
+    'incidents.list': ({ clusterId, fromMs, toMs, limit }) =>
+      ok(all().filter((each) => (clusterId === null || each.clusterId === clusterId) && each.sinceMs <= (toMs ?? Infinity) && (each.untilMs ?? Infinity) >= fromMs).slice(0, limit)),
+    'incidents.watch': (_input, sink) => {
+      const openedMs = Date.now()
+      return world.follow(() => all().filter(({ untilMs }) => (untilMs ?? Infinity) >= openedMs).forEach((incident) => sink.push(incident)))
+    },
+  }
+}
+
 function systemHandlers(world: World): Some {
   const status: SystemStatus = { version: '0.1.0', transport: 'loopback', dataDirectory: DIRECTORY, databaseBytes: 50_331_648, secretStore: 'memory-only', startedAtMs: Date.now(), notices: [] }
   return {
@@ -216,7 +229,7 @@ export function createFakeConsole(scene: SceneName, runs = true): FakeConsole {
   clusters.forEach((plan, at) => world.add(plan, Date.now() - (pastMinutes + at) * MINUTE_MS))
   const refuse = () => fail('not-found', 'A console inside the page cannot do this.', 'Use the real one: npm start -- --serve')
   const refusals = Object.fromEntries(Object.keys(consoleContract).map((name) => [name, refuse])) as unknown as Handlers<ConsoleContract>
-  const handlers = { ...refusals, ...clusterHandlers(world), ...pastHandlers(world), ...systemHandlers(world) } as Handlers<ConsoleContract>
+  const handlers = { ...refusals, ...clusterHandlers(world), ...pastHandlers(world), ...incidentHandlers(world), ...systemHandlers(world) } as Handlers<ConsoleContract>
   const channels = new Set<Channel>()
   const timer = runs ? setInterval(() => world.tell(), TICK_MS) : undefined
   const fake: FakeConsole = {

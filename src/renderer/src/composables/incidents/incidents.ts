@@ -1,19 +1,67 @@
 import { defineStore } from 'pinia'
-import { computed, shallowReactive } from 'vue'
+import { computed, shallowReactive, watch } from 'vue'
 import { INCIDENTS_LISTED_MAX, type Incident } from '../../../../contract/incidents'
+import type { Failure } from '../../../../core/base'
+import { useClusters } from '../clusters/clusters'
+import { useConnection } from '../connection/connection'
 import { useConsole } from '../connection/console'
 import { useStream } from '../connection/useStream'
+import { useTime } from '../time/time'
+import { isOpenAt } from './model'
 
-const RECENT_MS = 7 * 24 * 3_600_000
+const HOUR_MS = 3_600_000
+export const INCIDENT_LIMITS = { recentMs: 7 * 24 * HOUR_MS, keptMax: 4 * INCIDENTS_LISTED_MAX } as const
+const NONE: readonly Incident[] = []
 
-/** The open incidents of all clusters and those of the last week, newest first. */
+/** The open incidents of all clusters, and those of the week before the moment shown. Newest first. */
 export const useIncidents = defineStore('incidents', () => {
+  const client = useConsole()
+  const connection = useConnection()
+  const clusters = useClusters()
+  const time = useTime()
   const byId = shallowReactive(new Map<string, Incident>())
-  useStream('incidents.watch', {}, (incident) => byId.set(incident.id, incident))
-  void useConsole().call('incidents.list', { clusterId: null, fromMs: Date.now() - RECENT_MS, toMs: null, limit: INCIDENTS_LISTED_MAX }).then((listed) => {
-    for (const incident of listed.ok ? listed.value : []) if (!byId.has(incident.id)) byId.set(incident.id, incident)
+
+  /** Over the limit, the past incidents that were read longest ago leave. */
+  function keep(incident: Incident): void {
+    byId.delete(incident.id)
+    byId.set(incident.id, incident)
+    for (const { id, untilMs } of byId.values()) {
+      if (byId.size <= INCIDENT_LIMITS.keptMax) break
+      if (untilMs !== null) byId.delete(id)
+    }
+  }
+  /** Adds incidents from the history. What the stream tells meanwhile is newer, and stays. */
+  async function read(clusterId: string | null, fromMs: number, toMs: number | null): Promise<Failure | null> {
+    const before = new Map(byId)
+    const listed = await client.call('incidents.list', { clusterId, fromMs: Math.max(0, fromMs), toMs, limit: INCIDENTS_LISTED_MAX })
+    if (!listed.ok) return listed.error
+    for (const incident of listed.value.toReversed()) if (byId.get(incident.id) === before.get(incident.id)) keep(incident)
+    return null
+  }
+  const readWeek = (toMs: number | null) => read(null, (toMs ?? Date.now()) - INCIDENT_LIMITS.recentMs, toMs)
+
+  useStream('incidents.watch', {}, (incident, dropped) => {
+    keep(incident)
+    if (dropped > 0) void readWeek(null)
   })
-  const all = computed(() => [...byId.values()].sort((one, other) => other.sinceMs - one.sinceMs))
-  const of = (clusterId: string): readonly Incident[] => all.value.filter((incident) => incident.clusterId === clusterId)
-  return { all, of }
+  // An incident that was open, and that a new connection does not tell again, is no longer open.
+  watch(() => connection.state === 'connected', async (isConnected) => {
+    if (!isConnected) return
+    const wereOpen = [...byId.values()].filter(({ untilMs }) => untilMs === null)
+    await readWeek(null)
+    for (const incident of wereOpen) if (byId.get(incident.id) === incident) byId.delete(incident.id)
+  }, { immediate: true })
+  /** The end of the hour that is shown, so that scrubbing reads once an hour. Null while live. */
+  const horizonMs = computed(() => (time.viewMs === null ? null : Math.ceil(time.viewMs / HOUR_MS) * HOUR_MS))
+  watch(horizonMs, readWeek)
+
+  const all = computed(() => {
+    const known = new Set(clusters.list?.map(({ id }) => id))
+    return [...byId.values()].filter(({ clusterId }) => known.has(clusterId)).sort((one, other) => other.sinceMs - one.sinceMs || one.id.localeCompare(other.id))
+  })
+  const byCluster = computed(() => Map.groupBy(all.value, ({ clusterId }) => clusterId))
+  const of = (clusterId: string): readonly Incident[] => byCluster.value.get(clusterId) ?? NONE
+  /** How many incidents are open at the moment shown, and not silenced. */
+  const countOf = (clusterId: string): number => of(clusterId).filter((incident) => !incident.isSilenced && isOpenAt(incident, time.viewMs)).length
+  return { all, of, countOf, read, horizonMs }
 })

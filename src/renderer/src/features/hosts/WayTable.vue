@@ -2,11 +2,11 @@
 /** The way to a host: hops from left to right, steps from top to bottom, and what to do where it ended. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { CircleCheck, Copy, RotateCw, SquareX, TriangleAlert } from 'lucide-vue-next'
+import { CircleCheck, RotateCw, SquareX, TriangleAlert } from 'lucide-vue-next'
 import type { UsedHost } from '../../../../contract/hosts'
 import { ZONE_CHARACTERS_MAX } from '../../../../contract/system'
 import { useConsole, useFailure, useSystem, useToasts } from '../../composables'
-import { Button, TextInput } from '../../ui'
+import { Button, CopyButton, TextInput } from '../../ui'
 import { changedKeyOf, failureOf, reportOf, type Hop, type HostState } from './model'
 
 const props = defineProps<{ host: UsedHost; hops: readonly Hop[]; state: HostState }>()
@@ -14,7 +14,6 @@ const { t } = useI18n()
 const client = useConsole()
 const tellFailure = useFailure()
 const toasts = useToasts()
-const copied = ref(false)
 const failure = computed(() => {
   const { code = null, hint = null } = failureOf(props.hops) ?? {}
   // The failed cell has the message.
@@ -26,7 +25,6 @@ const keys = computed(() => {
 })
 /** Steps of which nothing is known on any hop are left out. */
 const steps = computed(() => (props.hops[0]?.cells ?? []).map(({ step }, at) => ({ step, at })).filter(({ at }) => props.hops.some(({ cells }) => cells[at]?.state !== 'none')))
-const copy = (): void => void navigator.clipboard.writeText(reportOf(props.hops)).then(() => (copied.value = true), () => undefined)
 const system = useSystem()
 const zone = ref(system.settings.zones[props.host.name] ?? '')
 async function keepZone(): Promise<void> {
@@ -67,7 +65,7 @@ async function retry(): Promise<void> {
     <p v-if="failure" class="todo"><b>{{ t('hosts.page.todo') }}</b> {{ failure.hint }} <small v-if="failure.detail" lang="en">{{ failure.detail }}</small></p>
     <div class="acts">
       <Button v-if="state !== 'reached'" size="s" @press="retry"><template #icon><RotateCw :size="13" aria-hidden="true" /></template>{{ t(state === 'idle' ? 'hosts.page.connect' : 'hosts.page.retry') }}</Button>
-      <Button size="s" @press="copy"><template #icon><Copy :size="13" aria-hidden="true" /></template>{{ t(copied ? 'hosts.newKey.copied' : 'hosts.page.copy') }}</Button>
+      <CopyButton :text="() => reportOf(hops)" :label="t('hosts.page.copy')" />
       <small v-if="host.transport">{{ t('hosts.page.transport', { transport: host.transport }) }}</small>
       <form class="zone" @submit.prevent="keepZone">
         <span class="word" aria-hidden="true">{{ t('hosts.page.zone') }}</span>

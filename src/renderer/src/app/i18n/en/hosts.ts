@@ -29,7 +29,7 @@ export default {
     newKey: {
       title: 'Is this really {host}?',
       text: 'This computer has not met {host} before. Compare its fingerprint with one that did not come over this connection: from its own screen, your provider’s console, or the person who set it up.',
-      type: '{type}, SHA256 fingerprint', copy: 'Copy', copied: 'Copied', given: 'The fingerprint you were given', givenHint: 'If you have it at hand, paste it to compare.',
+      type: '{type}, SHA256 fingerprint', given: 'The fingerprint you were given', givenHint: 'If you have it at hand, paste it to compare.',
       compared: { same: 'The same, all 43 characters.', part: 'The same so far, but not whole.', different: 'Another fingerprint. Do not connect; ask who runs the host.', other: 'This is not a SHA256 fingerprint.' },
       host: 'Host', at: '{address}, port {port}, as user {user}', way: 'Way there', read: 'To read it there', file: 'Goes into', refuse: 'Do not connect', trust: 'Trust this key and connect',
     },

@@ -43,6 +43,6 @@ export default {
   },
   error: {
     title: 'This page ran into an error', text: 'The rest of Quorate goes on. Clusters and history are not affected.', retry: 'Open the page again', overview: 'Go to the overview', reload: 'Reload the window',
-    details: 'What happened', copy: 'Copy', copied: 'Copied',
+    details: 'What happened',
   },
 }

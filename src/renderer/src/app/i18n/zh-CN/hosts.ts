@@ -29,7 +29,7 @@ export default {
     newKey: {
       title: '这确实是 {host} 吗？',
       text: '这台计算机从未连接过 {host}。请将其指纹与不经此连接得到的指纹比对：主机自己的屏幕、服务商的控制台，或向安装它的人询问。',
-      type: '{type}，SHA256 指纹', copy: '复制', copied: '已复制', given: '您得到的指纹', givenHint: '如果手边有，请粘贴以便比对。',
+      type: '{type}，SHA256 指纹', given: '您得到的指纹', givenHint: '如果手边有，请粘贴以便比对。',
       compared: { same: '完全相同，共 43 个字符。', part: '目前相同，但不完整。', different: '指纹不同。请不要连接，并询问主机的管理者。', other: '这不是 SHA256 指纹。' },
       host: '主机', at: '{address}，端口 {port}，用户 {user}', way: '途经', read: '在主机上读取', file: '将写入', refuse: '不连接', trust: '信任此密钥并连接',
     },

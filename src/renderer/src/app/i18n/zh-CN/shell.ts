@@ -43,6 +43,6 @@ export default {
   },
   error: {
     title: '此页面出错', text: 'Quorate 的其余部分仍在运行。集群和历史记录不受影响。', retry: '重新打开此页面', overview: '前往总览', reload: '重新加载窗口',
-    details: '错误详情', copy: '复制', copied: '已复制',
+    details: '错误详情',
   },
 } satisfies Translated<typeof en>

@@ -15,5 +15,6 @@ export default {
   close: '关闭', cancel: '取消', dismiss: '不再显示', loading: '正在加载', required: '必填', more: '增加', less: '减少', retry: '重试',
   notifications: '通知',
   ago: '{age}前', now: '刚刚', epoch: '任期 {term}', saidBy: '来源：{name}', saidAt: '{time}（{age}）', staleFor: '已过时：上次收到是{age}',
+  copy: '复制', copied: '已复制', notCopied: '未能复制',
   typeToConfirm: '输入“{name}”以确认',
 } satisfies UiWords

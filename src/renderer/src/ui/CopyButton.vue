@@ -1,0 +1,37 @@
+<script setup lang="ts">
+/** Copies a text, and says for a moment whether that worked. With `bare` only the icon is shown, and the label is its name. */
+import { computed, onScopeDispose, ref } from 'vue'
+import { Check, Copy, X } from 'lucide-vue-next'
+import Button from './Button.vue'
+import IconButton from './IconButton.vue'
+import { useUiWords } from './words'
+
+const props = defineProps<{ text: string | (() => string); label?: string; bare?: boolean }>()
+const TOLD_FOR_MS = 3_000
+const words = useUiWords()
+const outcome = ref<'copied' | 'notCopied' | null>(null)
+const icon = computed(() => (outcome.value === null ? Copy : { copied: Check, notCopied: X }[outcome.value]))
+let timer: ReturnType<typeof setTimeout> | undefined
+
+async function copy(): Promise<void> {
+  const text = typeof props.text === 'string' ? props.text : props.text()
+  outcome.value = await navigator.clipboard.writeText(text).then(() => 'copied' as const, () => 'notCopied' as const)
+  clearTimeout(timer)
+  timer = setTimeout(() => (outcome.value = null), TOLD_FOR_MS)
+}
+onScopeDispose(() => clearTimeout(timer))
+</script>
+
+<template>
+  <span class="copy" :class="outcome">
+    <IconButton v-if="bare" size="s" :label="label ?? words.copy" @press="copy"><component :is="icon" :size="13" aria-hidden="true" /></IconButton>
+    <Button v-else size="s" @press="copy"><template #icon><component :is="icon" :size="13" aria-hidden="true" /></template>{{ label ?? words.copy }}</Button>
+    <small :class="{ 'visually-hidden': outcome !== 'notCopied' }" aria-live="polite">{{ outcome && words[outcome] }}</small>
+  </span>
+</template>
+
+<style scoped>
+.copy { position: relative; display: inline-flex; align-items: center; gap: var(--space-1); vertical-align: middle; }
+.copied svg { color: var(--state-ok); }
+.notCopied svg { color: var(--state-lost); }
+</style>
