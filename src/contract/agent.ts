@@ -5,7 +5,7 @@
  */
 import * as v from 'valibot'
 import { MEMBER_KINDS, type Control, type ControlOutcome } from '../core/machine'
-import type { NodeObservation } from '../core/observation'
+import { VITAL_NAMES, type NodeObservation } from '../core/observation'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../core/protocols'
 import { protocolOptions } from './fields'
 import { loadSampleSchema, loadSettingsSchema } from './load'
@@ -191,6 +191,7 @@ const observation: v.GenericSchema<unknown, NodeObservation> = v.object({
   alarms: list(v.object({ code: id, text, about: v.exactOptional(id), proof: v.exactOptional(text) })),
   version: measured(id),
   storage: v.object({ usedBytes: measured(v.bigint()), inUseBytes: measured(v.bigint()), quotaBytes: measured(v.bigint()) }),
+  vitals: v.exactOptional(v.object(Object.fromEntries(VITAL_NAMES.map((vital) => [vital, v.exactOptional(measured(between(-1e15, 1e15)))])))),
   extras: v.record(id, v.union([text, v.number(), v.bigint(), v.boolean()])),
 })
 

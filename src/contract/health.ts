@@ -53,7 +53,7 @@ export interface AlertRule {
   readonly resolveAfterMs: number
   readonly notify: boolean
   /** The limit a measure is held against, where the rule has one. */
-  readonly limit: { readonly value: number; readonly unit: 'ms' | 'share' | 'entries' } | null
+  readonly limit: { readonly value: number; readonly unit: 'ms' | 'share' | 'entries' | 'days' | 'changes' } | null
 }
 
 const durationMs = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(24 * 3600_000))

@@ -1,16 +1,11 @@
 /** What was recorded: samples for charts, events, and every change of every observation. */
 import * as v from 'valibot'
 import type { ClusterMoment, NodeObservation } from '../core/observation'
+import { METRICS, type MetricName } from '../core/observe'
 import { call, stream } from './define'
 import { clusterId, nodeId, timeMs } from './fields'
 
-export const METRICS = [
-  'up', 'rtt-ms', 'epoch', 'last-index', 'committed-index', 'applied-index', 'storage-bytes',
-  'lag-entries', 'lag-bytes', 'lag-seconds', 'silent-ms', 'link-rtt-ms', 'link-bytes-per-second', 'link-messages-per-second',
-  'load-operations-per-second', 'load-p50-ms', 'load-p99-ms', 'load-errors-per-second', 'load-unknown-per-second',
-  'host-cpu-share', 'host-load', 'host-memory-share', 'host-disk-share', 'host-received-per-second', 'host-sent-per-second', 'host-clock-ms',
-] as const
-export type Metric = (typeof METRICS)[number]
+export type Metric = MetricName
 
 export interface SeriesKey {
   readonly nodeId: string

@@ -1,1 +1,2 @@
 export * from './observation'
+export * from './vitals'

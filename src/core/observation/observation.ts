@@ -5,6 +5,7 @@
  * Every value in an observation is a claim by `nodeId` at `atMs`; these two are stated once per observation. A quantity
  * that was not measured is Unknown with its reason, never 0. 64-bit quantities are bigint.
  */
+import type { VitalName } from './vitals'
 
 /** Why a quantity is not known. */
 export type UnknownReason =
@@ -158,6 +159,12 @@ export interface Alarm {
   readonly proof?: string
 }
 
+/** The code of the alarm that stays with a member that ended because its disk was full. */
+export const NO_SPACE = 'no-space'
+
+/** A figure that is left out is not reported. */
+export type Vitals = { readonly [Name in VitalName]?: Measured<number> }
+
 export interface NodeObservation {
   readonly clusterId: string
   readonly nodeId: string
@@ -175,9 +182,14 @@ export interface NodeObservation {
   readonly alarms: readonly Alarm[]
   readonly version: Measured<string>
   readonly storage: { readonly usedBytes: Measured<bigint>; readonly inUseBytes: Measured<bigint>; readonly quotaBytes: Measured<bigint> }
+  /** Left out by silent members, older agents and older recordings. */
+  readonly vitals?: Vitals
   /** Figures of one engine only, by its own names. */
   readonly extras: Readonly<Record<string, string | number | bigint | boolean>>
 }
+
+export const vitalOf = ({ vitals, reachability }: NodeObservation, name: VitalName): Measured<number> =>
+  vitals?.[name] ?? unknown(reachability === 'ok' ? 'not-reported' : 'unreachable')
 
 /** A member the cluster is expected to have. Engines forget the dead; the console does not. */
 export interface ExpectedMember {

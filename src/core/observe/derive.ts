@@ -16,6 +16,7 @@ import { compareFences, surveyOf } from './survey'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import { topologyOf } from './topology'
 import type { ClusterDerivation, ClusterState, GroupDerivation, LogPositions, Thresholds } from './types'
+import { NO_EARLIER_VITALS, vitalIssuesOf } from './vital-issues'
 
 /** Whose word a reign is: that of its leader if it can be heard, else of a member that agrees. */
 function speakerOf({ byId, nowMs }: Survey, { leaderId, agreeing }: Reign): Pick<Claim<unknown>, 'by' | 'atMs'> {
@@ -101,6 +102,7 @@ function deriveAll(moment: ClusterMoment, groups: readonly Derived[], worst: Der
       ...groups.flatMap((each) => issuesOf({ ...each.group, survey: each.survey, links: [] }, 'group').map((issue) => (
         { ...issue, key: `${issue.key}@${each.group.groupId}`, sentence: inGroup(each.group.groupId, issue.sentence) }))),
       ...issuesOf({ ...words, survey, links: topology.links }, 'members'),
+      ...vitalIssuesOf(survey, NO_EARLIER_VITALS),
     ],
   }
 }
@@ -123,6 +125,6 @@ export function derive(
   if (groups.length > 1) return asOf(deriveAll(moment, groups, worst), nowMs, thresholds)
   const { groupId: _only, ...words } = worst.group
   const topology = topologyOf(worst.survey)
-  const issues = issuesOf({ ...words, survey: worst.survey, links: topology.links }, 'both')
+  const issues = [...issuesOf({ ...words, survey: worst.survey, links: topology.links }, 'both'), ...vitalIssuesOf(worst.survey, before.vitals)]
   return asOf({ clusterId: moment.clusterId, atMs: asOfMs, ...words, topology, issues, groups: [] }, nowMs, thresholds)
 }

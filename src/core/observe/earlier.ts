@@ -10,6 +10,7 @@ import { knownData, type KnownData } from './lost-data'
 import { leads, mainGroup, surveyOf } from './survey'
 import { DEFAULT_THRESHOLDS, TREND_LIMITS } from './thresholds'
 import type { Thresholds } from './types'
+import { NO_EARLIER_VITALS, rememberVitals, type EarlierVitals } from './vital-issues'
 
 export interface LagPoint {
   readonly atMs: number
@@ -30,6 +31,7 @@ export interface Earlier extends KnownData {
   readonly everLed: boolean
   /** Per follower, oldest first. */
   readonly lag: ReadonlyMap<string, readonly LagPoint[]>
+  readonly vitals: EarlierVitals
   /** Which group all this is about, and who takes part in it; '' while no group is known. */
   readonly groupId: string
   readonly memberIds: readonly string[]
@@ -41,7 +43,7 @@ export const linkKey = (fromId: string, toId: string): string => `${fromId}>${to
 
 export const NOTHING_EARLIER: Earlier = {
   answeredAtMs: new Map(), linked: new Set(), quorumAtMs: null, quorumLostAtMs: null, marginAtQuorum: null, everLed: false, lag: new Map(), words: new Map(), lost: new Map(),
-  groupId: '', memberIds: [], groups: new Map(),
+  groupId: '', memberIds: [], groups: new Map(), vitals: NO_EARLIER_VITALS,
 }
 
 export function hasBeenLed(moment: ClusterMoment): boolean {
@@ -101,6 +103,7 @@ function rememberGroup(earlier: Earlier, moment: ClusterMoment, thresholds: Thre
     quorumLostAtMs: survey.quorum ? null : (earlier.quorumLostAtMs ?? (earlier.quorumAtMs === null ? null : moment.atMs)),
     marginAtQuorum: survey.quorum ? (whole ? 'quorate' : 'at-risk') : earlier.marginAtQuorum,
     everLed: earlier.everLed || hasBeenLed(moment),
+    vitals: rememberVitals(earlier.vitals, survey),
     lag: extendLag(earlier.lag, moment, lagReadings(survey).map(({ voice, atMs, distance }) => ({ nodeId: voice.id, atMs, value: distance }))),
   }
 }

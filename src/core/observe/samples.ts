@@ -1,7 +1,8 @@
 import type { Measured, NodeObservation, Position } from '../observation'
-import { isUnknown } from '../observation'
+import { isUnknown, VITAL_NAMES } from '../observation'
+import type { MetricName } from './metrics'
 import { mainGroup } from './survey'
-import type { ClusterDerivation, MetricName, Sample } from './types'
+import type { ClusterDerivation, Sample } from './types'
 
 /**
  * The figures of one observation, for history. What is unknown gives no sample at all. Positions above 2^53 lose precision
@@ -19,6 +20,7 @@ export function samplesOf(observation: NodeObservation): Sample[] {
   put('up', observation.reachability === 'ok' ? 1 : 0)
   put('rtt-ms', observation.rttMs)
   put('storage-bytes', observation.storage.usedBytes)
+  for (const name of VITAL_NAMES) put(name, observation.vitals?.[name])
   const group = mainGroup(observation)
   if (group !== null) {
     put('epoch', isUnknown(group.fence) ? group.fence : group.fence.value)

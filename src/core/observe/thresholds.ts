@@ -10,6 +10,11 @@ export const DEFAULT_THRESHOLDS: Thresholds = {
   hostMemoryShare: 0.95,
   hostCpuShare: 0.95,
   hostClockMs: 500,
+  leaderChanges: 5,
+  slowDiskMs: 100,
+  quotaShare: 0.8,
+  certificateDays: 14,
+  clockOffsetMs: 1_000,
 }
 
 /** For members that are asked this often: an answer is stale after six polls have brought nothing newer, and never sooner than after three seconds. */

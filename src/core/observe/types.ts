@@ -1,5 +1,6 @@
 /** What the pure derivations make of a ClusterMoment. Screens, alerts and the command line show these and derive nothing else. */
 import type { Claim, Fence, Lag, Measured, Position, Reachability, Role } from '../observation'
+import type { MetricName } from './metrics'
 
 /**
  * quorate: writes go on and at least one more voter may fail · at-risk: writes go on, one more failure stops them, or a
@@ -120,6 +121,7 @@ export interface LogPositions {
 export type IssueCode =
   | 'data-lost' | 'node-failed' | 'member-damaged' | 'link-failed' | 'high-latency' | 'low-availability' | 'no-leader' | 'members-disagree'
   | 'quorum-at-risk' | 'quorum-lost' | 'replication-lag' | 'engine-alarm' | 'misbehaviour' | 'host-away' | 'host-disk' | 'host-memory' | 'host-cpu' | 'host-clock'
+  | 'leader-changes' | 'slow-disk' | 'quota' | 'certificate-expiry' | 'clock-offset'
 
 export type Severity = 'info' | 'warning' | 'critical'
 
@@ -138,7 +140,7 @@ export interface HealthIssue {
   readonly cause: string
   readonly advice: string
   /** The measured figure and the limit it crossed, with their unit, where the issue has one. */
-  readonly measure?: { readonly value: number; readonly limit: number; readonly unit: 'ms' | 'share' | 'entries' | 'voters' }
+  readonly measure?: { readonly value: number; readonly limit: number; readonly unit: 'ms' | 'share' | 'entries' | 'voters' | 'days' | 'changes' }
 }
 
 export interface Thresholds {
@@ -154,6 +156,16 @@ export interface Thresholds {
   readonly hostCpuShare: number
   /** How far the clock of a host may differ from the console's. */
   readonly hostClockMs: number
+  /** How often the leader may change in a quarter of an hour. */
+  readonly leaderChanges: number
+  /** How long most flushes of a member may take for seconds on end. */
+  readonly slowDiskMs: number
+  /** Share of its quota that a database may fill. */
+  readonly quotaShare: number
+  /** How long a certificate must still be valid. */
+  readonly certificateDays: number
+  /** How far the clock of a member may differ from the console's. */
+  readonly clockOffsetMs: number
 }
 
 /** What is derived for each replication group. */
@@ -239,10 +251,3 @@ export interface Sample {
   readonly atMs: number
   readonly value: number
 }
-
-export type MetricName =
-  | 'up' | 'rtt-ms' | 'epoch' | 'last-index' | 'committed-index' | 'applied-index' | 'storage-bytes'
-  | 'lag-entries' | 'lag-bytes' | 'lag-seconds' | 'silent-ms'
-  | 'link-rtt-ms' | 'link-bytes-per-second' | 'link-messages-per-second'
-  | 'load-operations-per-second' | 'load-p50-ms' | 'load-p99-ms' | 'load-errors-per-second' | 'load-unknown-per-second'
-  | 'host-cpu-share' | 'host-load' | 'host-memory-share' | 'host-disk-share' | 'host-received-per-second' | 'host-sent-per-second' | 'host-clock-ms'

@@ -32,7 +32,7 @@ function publicGroup(group: GroupObservation) {
 }
 
 function publicNode(observation: NodeObservation) {
-  const { nodeId, name, source, reachability, reason, atMs, rttMs, version, groups, links, alarms, storage, extras } = observation
+  const { nodeId, name, source, reachability, reason, atMs, rttMs, version, groups, links, alarms, storage, vitals = {}, extras } = observation
   return {
     id: nodeId, name, endpoint: source.endpoint, path: source.path, reachability, reason: reason ?? null, atMs, rttMs, version,
     groups: groups.map(publicGroup),
@@ -40,7 +40,7 @@ function publicNode(observation: NodeObservation) {
       ({ peerId, connected, rttMs: linkRttMs, bytesPerSecond, messagesPerSecond, silentForMs })),
     alarms: alarms.map(({ code, text, about }) => ({ code, text, ...(about === undefined ? {} : { about }) })),
     storage: { usedBytes: storage.usedBytes, inUseBytes: storage.inUseBytes, quotaBytes: storage.quotaBytes },
-    extras,
+    vitals, extras,
   }
 }
 

@@ -9,7 +9,11 @@ export const AGENT_PROCESS_LIMITS = {
   changedIntervalMs: 50,
   /** Message rates are taken over at least this long. */
   rateWindowMs: 400,
-  diskCheckIntervalMs: 5_000,
+  /** Vitals are taken over at least this long: two of the usual polls. */
+  vitalsWindowMs: 900,
+  /** A flush that has not ended after this long hangs. */
+  flushHangsAfterMs: 3_000,
+  diskCheckIntervalMs: 2_000,
   /** Free bytes below which the node raises an alarm: about the next two log segments. */
   diskFreeBytesMin: 64 * 1024 * 1024,
   /** A proof that another member broke the protocol is an alarm for this long. */

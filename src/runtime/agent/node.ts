@@ -23,6 +23,7 @@ import { serveClient } from './requests'
 import { SessionExpiry } from './session-expiry'
 import { SignedCommands } from './signed-commands'
 import { createTicker, type Ticker } from './ticker'
+import { VitalsMeter } from './vitals'
 
 export interface RunningNode {
   readonly port: number
@@ -124,6 +125,7 @@ interface Assembled {
   readonly ticker: Ticker
   readonly transport: TcpTransport
   readonly wal: Wal
+  readonly meter: VitalsMeter
   readonly accusations: Accusations
   /** That this node has lost data, where its leader knows it. */
   readonly losses: readonly Alarm[]
@@ -142,6 +144,7 @@ function assemble({ start, credentials, chosen, wal, recovered, host, log }: Par
   let addresses: readonly PeerAddress[] = told
   const accusations = new Accusations(nowMs, start.proofs)
   const losses: Alarm[] = []
+  const meter = new VitalsMeter({ wal, certificateEndsAtMs: Date.parse(credentials.certificate.validTo), nowMs })
   const ticker = tickerOf(start, () => { driver.tick() })
   const onTime = forInput(start, ticker, () => driver)
   const transport: TcpTransport = new TcpTransport({
@@ -149,7 +152,7 @@ function assemble({ start, credentials, chosen, wal, recovered, host, log }: Par
     members: addresses, nowMs, random: Math.random, log,
     onFrame: (from, frame) => { if (!stopped) onTime().receive(from, frame) },
     onClient: (connection) => serveClient(connection, {
-      driver: onTime, look: (query) => stateMachine.query(query), addressOf: (nodeId) => addresses.find((each) => each.nodeId === nodeId), told: (reply) => toldBy(behaviour, reply),
+      driver: onTime, meter, look: (query) => stateMachine.query(query), addressOf: (nodeId) => addresses.find((each) => each.nodeId === nodeId), told: (reply) => toldBy(behaviour, reply),
       onClients: (change) => { clients += change }, accepts: (command) => chosen.commands?.isSigned(command) ?? true,
     }),
   })
@@ -192,7 +195,7 @@ function assemble({ start, credentials, chosen, wal, recovered, host, log }: Par
   const driver: Driver = opened.value
   readdress()
   return ok({
-    driver, ticker, transport, wal, stateMachine, accusations, losses, clients: () => clients, recoveredEntries: driver.status().lastIndex,
+    driver, ticker, transport, wal, meter, stateMachine, accusations, losses, clients: () => clients, recoveredEntries: driver.status().lastIndex,
     behave: (next) => {
       behaviour = next
       chosen.behave(next)
@@ -229,12 +232,12 @@ function forInput({ options }: NodeStart, ticker: Ticker, driver: () => Driver):
 }
 
 function run(start: NodeStart, node: Assembled, port: number, send: NodeHost['send']): RunningNode {
-  const { driver, ticker, transport, wal, stateMachine, accusations, losses, clients, behave, setAddresses, recoveredEntries } = node
+  const { driver, ticker, transport, wal, meter, stateMachine, accusations, losses, clients, behave, setAddresses, recoveredEntries } = node
   const disk = new DiskWatch(start.directory)
   const expiry = new SessionExpiry({ driver, sessions: () => openSessions(stateMachine), wrap: start.keys?.clientKey === undefined ? (command) => command : ownCommand, nowMs })
   const observer = new Observer({
     clusterId: start.clusterId, nodeId: start.nodeId, endpoint: `${start.listen.host}:${port}`,
-    driver, transport, wal, clients, alarms: () => [...disk.alarms(), ...losses, ...accusations.alarms()], nowMs, send,
+    driver, transport, wal, meter, clients, alarms: () => [...disk.alarms(), ...losses, ...accusations.alarms()], nowMs, send,
   })
   ticker.start()
   expiry.start()

@@ -7,6 +7,7 @@ import type { TcpTransport } from '../tcp'
 import type { Wal } from '../wal'
 import { AGENT_PROCESS_LIMITS } from './limits'
 import { VERSION } from './version'
+import type { VitalsMeter } from './vitals'
 
 export interface Observed {
   readonly clusterId: string
@@ -15,6 +16,7 @@ export interface Observed {
   readonly driver: Driver
   readonly transport: TcpTransport
   readonly wal: Wal
+  readonly meter: VitalsMeter
   readonly alarms: () => readonly Alarm[]
   readonly clients: () => number
   readonly nowMs: () => number
@@ -45,7 +47,8 @@ export class Observer {
 
   /** The console knows where and when it asked, and fills in atMs, rttMs and source. */
   private observe(): NodeObservation {
-    const { clusterId, nodeId, endpoint, driver, wal } = this.observed
+    const { clusterId, nodeId, endpoint, driver, wal, meter } = this.observed
+    const { taken, installed } = driver.statistics().snapshots
     return {
       clusterId, nodeId, name: nodeId, atMs: Date.now(), rttMs: unknown('not-measured'),
       source: { endpoint, path: 'process' },
@@ -55,6 +58,7 @@ export class Observer {
       alarms: [...this.observed.alarms(), ...(driver.status().term > EPOCH_END ? [TERMS_USED_UP] : [])],
       version: VERSION,
       storage: { usedBytes: BigInt(wal.bytesUsed()), inUseBytes: BigInt(wal.bytesInUse()), quotaBytes: unknown('not-supported') },
+      vitals: meter.read(driver.machine.status().leaderId, taken + installed),
       extras: this.extras(),
     }
   }

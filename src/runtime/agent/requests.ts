@@ -4,9 +4,11 @@ import type { PeerAddress } from '../../contract/agent'
 import type { Driver } from '../driver'
 import type { ClientConnection, ClientHandlers } from '../tcp'
 import { AGENT_PROCESS_LIMITS } from './limits'
+import type { VitalsMeter } from './vitals'
 
 export interface RequestHost {
   readonly driver: () => Driver
+  readonly meter: VitalsMeter
   /** Answers a query from the state of this member, as it is. */
   readonly look: (query: Uint8Array) => Uint8Array
   readonly addressOf: (nodeId: string) => PeerAddress | undefined
@@ -36,6 +38,7 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
       else notLeader(id, leaderId)
       return
     }
+    host.meter.requested()
     if (kind === 'look') { answer(id, host.look(payload)); return }
     if (waiting >= AGENT_PROCESS_LIMITS.requestsPerClientMax) { reply({ code: 'busy', id }); return }
     waiting += 1
@@ -45,7 +48,9 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
         reply({ code: 'malformed', id })
         return
       }
+      const proposedAtMs = host.meter.proposed()
       driver.propose(payload, (outcome) => {
+        host.meter.decided(proposedAtMs, outcome.kind)
         waiting -= 1
         switch (outcome.kind) {
           case 'applied': answer(id, outcome.reply); return

@@ -57,6 +57,7 @@ export class Wal implements Storage {
   /** Collects what is appended; the ones before it are full and wait for their flush. */
   private readonly waiting: Batch[] = []
   private flushing: Batch | null = null
+  private flushBegunMs = 0
   private scheduled = false
   private preparing = false
   /** The next segment could not be prepared; no failure as long as the one in use has room. */
@@ -147,6 +148,18 @@ export class Wal implements Storage {
       flushes: this.flushes, records: this.recordsFlushed, bytes: this.bytesFlushed,
       flushP50Ms: p50 ?? null, flushP99Ms: p99 ?? null, recordsPerFlush: this.flushRecords.mean(),
     }
+  }
+
+  /** How many flushes came after the first `flushes`, and how long they took. */
+  flushesAfter(flushes: number): { readonly count: number; readonly p50Ms: number | null; readonly p99Ms: number | null } {
+    const count = this.flushes - flushes
+    const [p50Ms = null, p99Ms = null] = this.flushMs.percentiles([0.5, 0.99], count)
+    return { count, p50Ms, p99Ms }
+  }
+
+  /** 0 if no flush is under way. */
+  flushingForMs(): number {
+    return this.flushing === null ? 0 : this.start.nowMs() - this.flushBegunMs
   }
 
   /** Finishes what is under way, closes the files and gives the folder up. Appends are no longer accepted. */
@@ -255,11 +268,11 @@ export class Wal implements Storage {
     }
     this.flushing = batch
     const data = batch.close()
-    const begunMs = this.start.nowMs()
+    this.flushBegunMs = this.start.nowMs()
     segment.writeDurably(data, batch.start, (error) => {
       this.flushing = null
       if (error !== null) { this.fail(error, 'writing the log', batch); return }
-      this.flushMs.add(this.start.nowMs() - begunMs)
+      this.flushMs.add(this.start.nowMs() - this.flushBegunMs)
       try {
         // Before anybody is told that the batch is durable.
         this.start.mark.advance(locationOf(batch.segment, batch.start + data.length))

@@ -40,7 +40,7 @@ export class Node {
   private starts = 0
   private intent: Intent = 'stop'
   /** Why the process says that it cannot go on: starting it again does not heal that. */
-  private failure: Failure<LifeCode> | null = null
+  failure: Failure<LifeCode> | null = null
   /** The process was ended because it said nothing while it started. */
   private isStuck = false
   /** For the next start only. */

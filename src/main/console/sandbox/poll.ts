@@ -2,7 +2,8 @@
 import type { FromAgent } from '../../../contract/agent'
 import { AGENT_LIMITS } from '../../../contract/agent'
 import type { NodeObservation } from '../../../core/observation'
-import { silentObservation } from '../../../core/observation'
+import { NO_SPACE, silentObservation } from '../../../core/observation'
+import { provenOffsetMs } from '../../../core/series'
 import { SANDBOX_LIMITS } from './limits'
 import type { Node } from './node'
 
@@ -122,7 +123,11 @@ export class NodePoll {
     // It was paused and lives again: how long that took is no round trip.
     if (asked.late && waitedMs > SANDBOX_LIMITS.observePatienceMaxMs) return this.ask()
     const rttMs = Math.round(waitedMs * 1000) / 1000
-    this.options.onObservation({ ...said, ...this.about(), rttMs })
+    const about = this.about()
+    // The node read its clock at some time of the wait, which includes the console's own delay.
+    const aheadMs = said.atMs - about.atMs
+    const vitals = said.vitals && { ...said.vitals, 'clock-offset-ms': provenOffsetMs(aheadMs, aheadMs + waitedMs + 1) }
+    this.options.onObservation({ ...said, ...about, rttMs, ...(vitals && { vitals }) })
   }
 
   private about(): Pick<NodeObservation, 'clusterId' | 'nodeId' | 'name' | 'atMs' | 'source'> {
@@ -142,6 +147,7 @@ export class NodePoll {
     else if (node.state === 'starting') onObservation(silentObservation(this.about(), 'unknown', node.reason ?? 'The process is starting.'))
     else if (node.state === 'stopped') onObservation(silentObservation(this.about(), 'stopped', node.reason ?? 'The process was stopped.'))
     else if (node.state === 'damaged') onObservation(silentObservation(this.about(), 'damaged', node.reason ?? 'Its log is damaged.'))
+    else if (node.failure?.code === NO_SPACE) onObservation({ ...silentObservation(this.about(), 'ended', node.failure.message), alarms: [{ code: NO_SPACE, text: node.failure.message }] })
     else onObservation(silentObservation(this.about(), 'ended', node.reason ?? 'The process was killed.'))
   }
 }

@@ -13,7 +13,7 @@ const DURATION_SECONDS_MAX = 24 * 3600
 function change(rule: AlertRule, part: Partial<RuleDraft>): void {
   emit('set', ruleOf(rule.code, { ...draftOf(rule), ...part }, rule.limit?.unit ?? null))
 }
-const unitText = (unit: 'ms' | 'share' | 'entries'): string => (unit === 'share' ? '%' : unit === 'ms' ? 'ms' : t('alerts.entries'))
+const unitText = (unit: 'ms' | 'share' | 'entries' | 'days' | 'changes'): string => (unit === 'share' ? '%' : unit === 'ms' ? 'ms' : t(`alerts.${unit}`))
 </script>
 
 <template>

@@ -52,7 +52,7 @@ export function draftOf(rule: AlertRule): RuleDraft {
   }
 }
 
-export function ruleOf(code: string, draft: RuleDraft, unit: 'ms' | 'share' | 'entries' | null): Omit<AlertRule, 'limit'> & { readonly limit: number | null } {
+export function ruleOf(code: string, draft: RuleDraft, unit: 'ms' | 'share' | 'entries' | 'days' | 'changes' | null): Omit<AlertRule, 'limit'> & { readonly limit: number | null } {
   return {
     code, enabled: draft.enabled, pendingForMs: Math.round(draft.pendingForSeconds * 1000), resolveAfterMs: Math.round(draft.resolveAfterSeconds * 1000),
     notify: draft.notify, limit: draft.limit === null || unit === null ? null : unit === 'share' ? draft.limit / 100 : draft.limit,

@@ -86,13 +86,15 @@ export default {
     since: 'since {when}', held: '{when}, for {span}', by: 'reported by {names}', console: 'this console', cause: 'Likely cause', advice: 'What to do', acknowledge: 'Acknowledge', acknowledged: 'acknowledged', note: 'Note',
     notePlaceholder: 'A note for others (optional)', silence: 'Silence', silenceFor: 'for {span}', silenced: 'silenced', unsilence: 'End the silence', until: 'until {when}', openMoment: 'Open the moment',
     failed: { acknowledge: 'The alert was not acknowledged', silence: 'The alert was not silenced', unsilence: 'The silence was not ended', rule: 'The rule was not changed' },
-    rules: 'Rules', entries: 'entries', rulesHint: 'Rules hold for all clusters. A change is saved at once.',
+    rules: 'Rules', entries: 'entries', days: 'days', changes: 'changes', rulesHint: 'Rules hold for all clusters. A change is saved at once.',
     columns: { condition: 'Condition', enabled: 'On', limit: 'Limit', pendingFor: 'Fires after', resolveAfter: 'Resolves after', notify: 'Notify' },
     codes: {
+      'leader-changes': 'Frequent leader changes', 'slow-disk': 'Slow disk', quota: 'Running out of space', 'certificate-expiry': 'Certificate expires', 'clock-offset': 'Clock of a member is off',
       'node-failed': 'Node failed', 'member-damaged': 'Member damaged', 'data-lost': 'Data lost', 'link-failed': 'Link failed', 'high-latency': 'High latency', 'low-availability': 'Low availability', 'no-leader': 'No leader', 'members-disagree': 'Members disagree',
       'quorum-at-risk': 'Quorum at risk', 'quorum-lost': 'Quorum lost', 'replication-lag': 'Replication lag', 'host-away': 'Host not reached', 'host-disk': 'Disk of a host nearly full', 'host-memory': 'Host short of memory', 'host-cpu': 'Host short of CPU', 'host-clock': 'Clock of a host is off', 'engine-alarm': 'Alarm of the engine', misbehaviour: 'Protocol broken',
     },
     codeHints: {
+      'leader-changes': 'Counted over 15 minutes.', 'slow-disk': 'Most flushes are slow for seconds, or one hangs.', quota: 'A database nears its quota, or a disk is full.', 'certificate-expiry': 'Nobody can connect after that.', 'clock-offset': 'It differs from the clock of this computer.',
       'node-failed': 'A member does not answer.', 'member-damaged': 'A member cannot trust its own data.', 'data-lost': 'A member proves that committed entries are missing.', 'link-failed': 'A member hears nothing from another.', 'high-latency': 'An answer or a round trip takes too long.', 'low-availability': 'Too few members answer.',
       'no-leader': 'No majority agrees on a leader.', 'members-disagree': 'Members contradict each other.', 'quorum-at-risk': 'Losing one more stops writes.', 'quorum-lost': 'Writes have stopped.',
       'replication-lag': 'A follower is too far behind.', 'host-away': 'A host does not answer over SSH.', 'host-disk': 'Members stop when they cannot write.', 'host-memory': 'The system may kill a member.', 'host-cpu': 'Late heartbeats cause elections.', 'host-clock': 'It differs from the clock of this computer.', 'engine-alarm': 'The engine itself reports a problem.', misbehaviour: 'Members prove that another lied.',

@@ -89,13 +89,15 @@ export default {
     since: '始于 {when}', held: '{when}，持续 {span}', by: '依据 {names} 的陈述', console: '本控制台', cause: '可能原因', advice: '处理建议', acknowledge: '确认', acknowledged: '已确认', note: '备注',
     notePlaceholder: '给他人的备注（可选）', silence: '静默', silenceFor: '{span}', silenced: '已静默', unsilence: '结束静默', until: '至 {when}', openMoment: '打开该时刻',
     failed: { acknowledge: '告警未能确认', silence: '告警未能静默', unsilence: '静默未能结束', rule: '规则未能更改' },
-    rules: '规则', entries: '条', rulesHint: '规则适用于所有集群，更改立即保存。',
+    rules: '规则', entries: '条', days: '天', changes: '次', rulesHint: '规则适用于所有集群，更改立即保存。',
     columns: { condition: '条件', enabled: '启用', limit: '阈值', pendingFor: '持续多久触发', resolveAfter: '消失多久解除', notify: '通知' },
     codes: {
+      'leader-changes': '领导者频繁更换', 'slow-disk': '磁盘缓慢', quota: '空间即将用尽', 'certificate-expiry': '证书即将到期', 'clock-offset': '成员时钟偏差',
       'node-failed': '节点故障', 'member-damaged': '成员数据损坏', 'data-lost': '数据丢失', 'link-failed': '链路故障', 'high-latency': '高延迟', 'low-availability': '可用性低', 'no-leader': '没有领导者', 'members-disagree': '成员意见不一',
       'quorum-at-risk': '法定人数有风险', 'quorum-lost': '失去法定人数', 'replication-lag': '复制延迟', 'host-away': '主机未连接', 'host-disk': '主机磁盘将满', 'host-memory': '主机内存不足', 'host-cpu': '主机 CPU 不足', 'host-clock': '主机时钟偏差', 'engine-alarm': '引擎告警', misbehaviour: '违反协议',
     },
     codeHints: {
+      'leader-changes': '按 15 分钟统计。', 'slow-disk': '多数刷盘持续数秒缓慢，或有一次刷盘卡住。', quota: '数据库接近配额，或磁盘已满。', 'certificate-expiry': '到期后将无法连接。', 'clock-offset': '与本机时钟不一致。',
       'node-failed': '有成员没有应答。', 'member-damaged': '有成员自身的数据不可信。', 'data-lost': '有成员证明已提交的日志缺失。', 'link-failed': '有成员收不到另一成员的消息。', 'high-latency': '应答或往返耗时过长。', 'low-availability': '应答的成员过少。',
       'no-leader': '没有多数认同同一个领导者。', 'members-disagree': '成员的陈述相互矛盾。', 'quorum-at-risk': '再失去一个就会停止写入。', 'quorum-lost': '写入已停止。',
       'replication-lag': '有跟随者落后过多。', 'host-away': '主机不应答 SSH。', 'host-disk': '成员无法写入时会停止。', 'host-memory': '系统可能会终止成员。', 'host-cpu': '心跳延迟会引发选举。', 'host-clock': '它与本机的时钟不同。', 'engine-alarm': '引擎自身报告了问题。', misbehaviour: '有成员证明另一个成员说了谎。',

@@ -1,0 +1,11 @@
+import { VITAL_NAMES } from '../observation'
+
+/** Every figure that history keeps samples of. */
+export const METRICS = [
+  'up', 'rtt-ms', 'epoch', 'last-index', 'committed-index', 'applied-index', 'storage-bytes', ...VITAL_NAMES,
+  'lag-entries', 'lag-bytes', 'lag-seconds', 'silent-ms', 'link-rtt-ms', 'link-bytes-per-second', 'link-messages-per-second',
+  'load-operations-per-second', 'load-p50-ms', 'load-p99-ms', 'load-errors-per-second', 'load-unknown-per-second',
+  'host-cpu-share', 'host-load', 'host-memory-share', 'host-disk-share', 'host-received-per-second', 'host-sent-per-second', 'host-clock-ms',
+] as const
+
+export type MetricName = (typeof METRICS)[number]
