@@ -5,10 +5,10 @@
  */
 import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { clockText } from './axis'
-import { bytesOfDataUrl, highestOf, newestPoint, niceCeiling, pointAt, seriesCsv, type ChartSeries } from './points'
+import { bytesOfDataUrl, highestOf, newestPoint, niceCeiling, pointAt, seriesCsv, type ChartMark, type ChartSeries } from './points'
 import { useChart } from './useChart'
 import { useCrosshair } from './useCrosshair'
-import { useThemeTokens } from './useThemeTokens'
+import { colourOf, useThemeTokens } from './useThemeTokens'
 
 const props = defineProps<{
   label: string
@@ -23,6 +23,9 @@ const props = defineProps<{
   momentMs?: number | null
   /** The scale reaches at least this far up. */
   ceilingAtLeast?: number
+  marks?: readonly ChartMark[]
+  /** Without axes and legend: the page draws one axis for several charts, and tells the values. */
+  bare?: boolean
 }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 
@@ -35,21 +38,22 @@ const reading = ref(false)
 function ceilingNow(): number {
   const highest = highestOf(props.series, props.fromMs, props.toMs)
   // A share of 100 % needs no room above it.
-  return niceCeiling(highest <= (props.ceilingAtLeast ?? 0) ? props.ceilingAtLeast ?? 0 : highest * 1.05)
+  return props.ceilingAtLeast && highest <= props.ceilingAtLeast ? props.ceilingAtLeast : niceCeiling(highest * 1.05)
 }
-/** Frozen while the chart is read. */
+/** Frozen while this chart is read, or another with the same crosshair. */
+const isFrozen = computed(() => reading.value || crosshair.value !== null)
 const scale = ref({ fromMs: props.fromMs, toMs: props.toMs, ceiling: ceilingNow() })
-watch([() => props.series, () => props.fromMs, () => props.toMs, () => props.ceilingAtLeast, reading], () => {
-  if (!reading.value) scale.value = { fromMs: props.fromMs, toMs: props.toMs, ceiling: ceilingNow() }
+watch([() => props.series, () => props.fromMs, () => props.toMs, () => props.ceilingAtLeast, isFrozen], () => {
+  if (!isFrozen.value) scale.value = { fromMs: props.fromMs, toMs: props.toMs, ceiling: ceilingNow() }
 })
 
 const chart = useChart(canvas, () => ({
   series: props.series, ...scale.value, colours: colours.value, locale: props.locale, crosshairMs: crosshair.value, momentMs: props.momentMs ?? null,
-  formatValue: props.formatValue,
+  formatValue: props.formatValue, marks: props.marks ?? [], scaleText: props.bare ? props.formatValue(scale.value.ceiling) : null,
 }))
 onMounted(() => chart.update())
 watch([() => props.series, scale, colours, () => props.locale], () => chart.update(), { flush: 'post' })
-watch([crosshair, () => props.momentMs], () => chart.draw(), { flush: 'post' })
+watch([crosshair, () => props.momentMs, () => props.marks], () => chart.draw(), { flush: 'post' })
 
 const readAtMs = computed(() => crosshair.value ?? props.momentMs ?? null)
 const readings = computed(() => {
@@ -59,9 +63,14 @@ const readings = computed(() => {
     return { ...series, text: point ? props.formatValue(point.y) : '–', known: point !== undefined }
   })
 })
+/** The marks within one step of the arrow keys. */
+const marksText = computed(() => {
+  const [at, reachMs] = [crosshair.value ?? Infinity, (scale.value.toMs - scale.value.fromMs) / 100]
+  return (props.marks ?? []).filter(({ atMs }) => Math.abs(atMs - at) <= reachMs).map(({ text }) => text).join(' ')
+})
 const valueText = computed(() => {
   const at = readAtMs.value ?? scale.value.toMs
-  return `${clockText(at, props.locale)}: ${readings.value.map((one) => `${one.label} ${one.known ? one.text : props.noValueText}`).join(', ')}`
+  return `${clockText(at, props.locale)}: ${readings.value.map((one) => `${one.label} ${one.known ? one.text : props.noValueText}`).join(', ')} ${marksText.value}`.trim()
 })
 
 function onMove(event: PointerEvent): void {
@@ -95,8 +104,8 @@ defineExpose({
 
 <template>
   <figure ref="root" class="time-chart" :data-label="label">
-    <ul v-if="series.length > 1" class="legend" aria-hidden="true">
-      <li v-for="one of readings" :key="one.id" :style="{ '--colour': `var(--series-${((one.colour - 1) % 7) + 1})` }">
+    <ul v-if="series.length > 1 && !bare" class="legend" aria-hidden="true">
+      <li v-for="one of readings" :key="one.id" :style="{ '--colour': colourOf(one, colours) }">
         <i :class="{ dashed: one.dashed }" />{{ one.label }} <b>{{ one.text }}</b>
       </li>
     </ul>
@@ -107,8 +116,9 @@ defineExpose({
       @dblclick="crosshair !== null && emit('seek', Math.round(crosshair))"
     >
       <canvas ref="canvas" aria-hidden="true" />
-      <output v-if="crosshair !== null" class="at" aria-hidden="true">
+      <output v-if="crosshair !== null && (reading || !bare)" class="at" aria-hidden="true">
         {{ clockText(crosshair, locale) }}<template v-if="series.length === 1"> · <b>{{ readings[0]?.text }}</b></template>
+        <template v-if="reading && marksText"> · {{ marksText }}</template>
       </output>
     </div>
   </figure>
@@ -122,5 +132,5 @@ defineExpose({
 .legend b { color: var(--text-1); font-weight: var(--weight-strong); }
 .legend i { display: inline-block; width: 14px; margin-right: 5px; vertical-align: 3px; border-top: 2px solid var(--colour); }
 .legend i.dashed { border-top-style: dashed; }
-.at { position: absolute; top: 2px; right: 10px; padding: 0 6px; font-size: var(--text-s); background: var(--surface-2); border: 1px solid var(--line); border-radius: var(--radius-s); pointer-events: none; }
+.at { position: absolute; z-index: 1; max-width: calc(100% - 20px); top: 2px; right: 10px; padding: 0 6px; font-size: var(--text-s); background: var(--surface-2); border: 1px solid var(--line); border-radius: var(--radius-s); pointer-events: none; }
 </style>

@@ -6,17 +6,29 @@ export interface ChartPoint {
   readonly y: number
 }
 
+export type ChartTone = 'leader' | 'lost' | 'risk' | 'plain' | 'faint' | 'strong'
+
+/** An event, as a vertical line. */
+export interface ChartMark {
+  readonly atMs: number
+  /** Stands beside the line where there is room: a number or a few words. */
+  readonly label?: string
+  /** Shown and announced while the crosshair is on the mark. */
+  readonly text: string
+  readonly tone?: 'lost' | 'risk' | 'plain'
+}
+
 export interface ChartSeries {
   readonly id: string
   readonly label: string
-  /** 1 to 7: which series colour. */
-  readonly colour: number
+  /** 1 to 7: which series colour. Or what the line means; such a line has no area below it. */
+  readonly colour: number | ChartTone
   readonly dashed?: boolean
   readonly points: readonly ChartPoint[]
 }
 
-/** A hole longer than this many steps is a gap. */
-const GAP_STEPS = 2.5
+/** A hole longer than this many steps is a gap. The step that history tells already allows for a late sample. */
+const GAP_STEPS = 1.5
 
 export function pointsWithGaps(atMs: readonly number[], values: readonly number[], stepMs: number): readonly ChartPoint[] {
   const points: ChartPoint[] = []
@@ -71,6 +83,9 @@ export function highestOf(series: readonly ChartSeries[], fromMs: number, toMs: 
   for (const one of series) for (const point of one.points) if (point.x >= fromMs && point.x <= toMs && point.y > highest) highest = point.y
   return highest
 }
+
+/** The one ceiling of charts that are compared. */
+export const sharedCeiling = (charts: readonly (readonly ChartSeries[])[], fromMs: number, toMs: number): number => niceCeiling(highestOf(charts.flat(), fromMs, toMs) * 1.05)
 
 /** One row per time, one column per series; an empty cell where nothing was measured. RFC 4180. */
 export function seriesCsv(series: readonly ChartSeries[]): string {

@@ -1,22 +1,19 @@
 /** The life of one Chart.js chart: made on mount, updated without animation, destroyed on unmount. */
-import { Chart, Decimation, Filler, LinearScale, LineController, LineElement, PointElement, type ChartConfiguration, type ChartDataset, type Plugin } from 'chart.js'
+import { Chart, Filler, LinearScale, LineController, LineElement, PointElement, type ChartConfiguration, type ChartDataset } from 'chart.js'
 import { onBeforeUnmount, onMounted, type Ref } from 'vue'
 import { tickStepMs, tickText, timeTicks } from './axis'
+import { paintOverlay, type Overlay } from './overlay'
 import type { ChartSeries } from './points'
-import type { ChartColours } from './useThemeTokens'
+import { colourOf, type ChartColours } from './useThemeTokens'
 
-Chart.register(LineController, LineElement, PointElement, LinearScale, Decimation, Filler)
+Chart.register(LineController, LineElement, PointElement, LinearScale, Filler)
 
-export interface ChartView {
+export interface ChartView extends Overlay {
   readonly series: readonly ChartSeries[]
   readonly fromMs: number
   readonly toMs: number
   readonly ceiling: number
-  readonly colours: ChartColours
   readonly locale: string
-  /** Where the crosshair stands, and where the time bar does. */
-  readonly crosshairMs: number | null
-  readonly momentMs: number | null
   readonly formatValue: (value: number) => string
 }
 
@@ -63,27 +60,31 @@ function pictureOf(canvas: HTMLCanvasElement, ground: string): string | null {
 }
 
 function datasetOf(series: ChartSeries, colours: ChartColours): ChartDataset<'line'> {
-  const colour = colours.series[(series.colour - 1) % colours.series.length] ?? colours.strong
+  const colour = colourOf(series, colours)
+  const isGap = (index: number): boolean => Number.isNaN(series.points[index]?.y ?? Number.NaN)
+  // A value between two gaps makes no line, so it gets a dot.
+  const radii = series.points.map((_, index) => (!isGap(index) && isGap(index - 1) && isGap(index + 1) ? 1 : 0))
+  const isBehind = series.colour === 'plain' || series.colour === 'faint'
   return {
     label: series.label, data: [...series.points], parsing: false, normalized: true, spanGaps: false, borderColor: colour,
-    borderWidth: 1.6, borderDash: series.dashed ? [5, 3] : [], pointRadius: 0, pointHitRadius: 0, tension: 0, stepped: false,
-    fill: 'origin', backgroundColor: `color-mix(in srgb, ${colour} 10%, transparent)`,
+    order: isBehind ? 1 : 0, borderWidth: isBehind ? 1 : 1.6, borderDash: series.dashed ? [5, 3] : [], pointRadius: radii.includes(1) ? radii : 0, pointHitRadius: 0, tension: 0, stepped: false,
+    fill: typeof series.colour === 'number' && 'origin', backgroundColor: `color-mix(in srgb, ${colour} 10%, transparent)`,
   }
 }
 
 function configurationOf(view: () => ChartView): ChartConfiguration<'line'> {
   const first = view()
+  const hasAxes = first.scaleText === null
   const font = (): { family: string; size: number } => ({ family: view().colours.font, size: 11 })
   return {
     type: 'line',
     data: { datasets: first.series.map((series) => datasetOf(series, first.colours)) },
     options: {
       animation: false, responsive: true, maintainAspectRatio: false, parsing: false, normalized: true, events: [],
-      layout: { padding: { top: 6, right: 8 } },
-      plugins: { decimation: { enabled: true, algorithm: 'min-max' } },
+      layout: { autoPadding: false, padding: hasAxes ? { top: 6, right: 8 } : { top: 4, bottom: 4 } },
       scales: {
         x: {
-          type: 'linear', min: first.fromMs, max: first.toMs,
+          display: hasAxes, type: 'linear', min: first.fromMs, max: first.toMs,
           grid: { color: () => view().colours.grid, drawTicks: false }, border: { display: false },
           afterBuildTicks: (scale) => {
             const ticks = timeTicks(scale.min, scale.max, Math.max(2, scale.width / TICK_WIDTH_PX), new Date(scale.max).getTimezoneOffset())
@@ -97,35 +98,11 @@ function configurationOf(view: () => ChartView): ChartConfiguration<'line'> {
         y: {
           type: 'linear', min: 0, max: first.ceiling, grid: { color: () => view().colours.grid, drawTicks: false }, border: { display: false },
           // One width for all charts, so that the same moment stands at the same place in each.
-          afterFit: (scale) => { scale.width = 62 },
-          ticks: { stepSize: first.ceiling / 2, color: () => view().colours.text, font, padding: 6, callback: (value) => view().formatValue(Number(value)) },
+          afterFit: (scale) => { scale.width = hasAxes ? 62 : 0 },
+          ticks: { display: hasAxes, stepSize: first.ceiling / 2, color: () => view().colours.text, font, padding: 6, callback: (value) => view().formatValue(Number(value)) },
         },
       },
     },
-    plugins: [crosshairPlugin(view)],
-  }
-}
-
-function crosshairPlugin(view: () => ChartView): Plugin<'line'> {
-  return {
-    id: 'quorate-crosshair',
-    afterDatasetsDraw(chart) {
-      const { colours, crosshairMs, momentMs } = view()
-      const [x, { top, bottom, left, right }, context] = [chart.scales['x'], chart.chartArea, chart.ctx]
-      if (!x) return
-      for (const [at, colour, dash] of [[momentMs, colours.moment, []], [crosshairMs, colours.strong, [3, 3]]] as const) {
-        const place = at === null ? NaN : x.getPixelForValue(at)
-        if (!(place >= left && place <= right)) continue
-        context.save()
-        context.strokeStyle = colour
-        context.lineWidth = 1
-        context.setLineDash([...dash])
-        context.beginPath()
-        context.moveTo(place, top)
-        context.lineTo(place, bottom)
-        context.stroke()
-        context.restore()
-      }
-    },
+    plugins: [{ id: 'quorate-overlay', afterDatasetsDraw: (chart) => paintOverlay(chart, view()) }],
   }
 }
