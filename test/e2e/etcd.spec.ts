@@ -1,7 +1,7 @@
 /** A real etcd beside the local clusters: attached by its endpoints, its leader killed, the change seen and alerted. */
 import { EtcdTestCluster, etcdInstalled } from '../integration/support/etcd-cluster'
 import { expect, screenshotPath, test } from './support'
-import { goTo, leaderOf, sentence, termOf } from './support/story'
+import { AT_RISK, goTo, leaderOf, QUORATE, sentence, termOf } from './support/story'
 
 const INSTALLED = etcdInstalled()
 
@@ -19,13 +19,13 @@ test('etcd is attached, loses its leader, and says so itself', async ({ quorate 
     await expect(page.getByText(/Members found: 3/)).toBeVisible()
     await page.screenshot({ path: screenshotPath(`attach-${transport}`) })
     await page.getByRole('button', { name: 'Attach', exact: true }).click()
-    await expect(sentence(page)).toHaveText(/^Quorate\. 3 of 3 voters agree on n\d in term \d+\. Can lose 1 more\.$/)
+    await expect(sentence(page)).toHaveText(QUORATE)
     await page.screenshot({ path: screenshotPath(`etcd-topology-${transport}`) })
     const leader = await leaderOf(page)
     const term = await termOf(page)
 
     await etcd.kill(leader)
-    await expect(sentence(page)).toHaveText(/^At risk\. /, { timeout: 20_000 })
+    await expect(sentence(page)).toHaveText(AT_RISK, { timeout: 20_000 })
     await goTo(page, 'Events')
     await expect.poll(async () => page.getByText(/was elected leader in term/).allInnerTexts().then((all) => all.some((text) => Number(/term (\d+)/.exec(text)?.[1]) > term))).toBe(true)
     await goTo(page, 'Alerts')

@@ -4,7 +4,7 @@ import path from 'node:path'
 import type { Page } from '@playwright/test'
 import { expect, test } from './support'
 import { createWithOlderRelease, startSshHost, type SshHost } from './support/ssh-host'
-import { goTo, inBothThemes, sentence } from './support/story'
+import { goTo, inBothThemes, QUORATE, sentence } from './support/story'
 
 const PASSWORD = 'correct horse'
 const OTHER_KEY = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'A'.repeat(43)}`
@@ -60,7 +60,7 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await expect(page.getByText(`Port ${host.port} on db1 is in use by process ${process.pid}`)).toBeVisible({ timeout: 30_000 })
   await page.getByLabel('Port on each host').fill(String(PORT))
   await page.getByRole('button', { name: 'Start a 3-node cluster there' }).click()
-  await expect(sentence(page)).toContainText('Quorate', { timeout: 60_000 })
+  await expect(sentence(page)).toHaveText(QUORATE, { timeout: 60_000 })
   await goTo(page, 'Lab')
   await expect(page.getByRole('row', { name: /^n3/ })).toContainText(`db1:${PORT + 2}`)
   await page.getByRole('button', { name: 'Add a node…' }).click()
@@ -126,7 +126,7 @@ test('a host behind a command is asked about once, and reached by the system\'s 
   await expect(dialog.getByText('The host did not accept this password.')).toBeVisible()
   await password.fill(PASSWORD)
   await password.press('Enter')
-  await expect(sentence(page)).toContainText('Quorate', { timeout: 60_000 })
+  await expect(sentence(page)).toHaveText(QUORATE, { timeout: 60_000 })
   await goTo(page, 'Lab')
   await expect(page.getByText('n1, n2, n3: started by an older version of Quorate.')).toBeVisible()
   await inBothThemes(page, `hosts-upgrade-${transport}`)

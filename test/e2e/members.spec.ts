@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from './support'
-import { chooseLanguage, goTo, inBothThemes, leaderOf, QUORATE, sentence, startLocalCluster } from './support/story'
+import { AT_RISK, chooseLanguage, goTo, inBothThemes, leaderOf, QUORATE, sentence, startLocalCluster, WRITES_STOPPED } from './support/story'
 
 const CATCHES_UP = { timeout: 60_000 }
 /** Where the first write of a segment file begins. */
@@ -49,7 +49,7 @@ test('a member that will not come back is replaced in one step, and the cluster 
   const lost = (await leaderOf(page)) === 'n3' ? 'n2' : 'n3'
   await goTo(page, 'Lab')
   await page.getByRole('group', { name: `Actions on ${lost}` }).getByRole('button', { name: 'Kill' }).click()
-  await expect(sentence(page)).toHaveText(/^At risk\. /)
+  await expect(sentence(page)).toHaveText(AT_RISK)
   await page.getByRole('button', { name: `Membership of ${lost}` }).click()
   await page.getByRole('menuitem', { name: 'Replace…' }).click()
   const dialog = page.getByRole('alertdialog')
@@ -76,10 +76,10 @@ test('a damaged member is shown as such, and refilled from the others out of its
   await goTo(page, 'Lab')
   const actions = page.getByRole('group', { name: `Actions on ${damaged}` })
   await actions.getByRole('button', { name: 'Kill' }).click()
-  await expect(sentence(page)).toHaveText(/^At risk\. /)
+  await expect(sentence(page)).toHaveText(AT_RISK)
   flipByteOf(dataDirectory, damaged)
   await actions.getByRole('button', { name: 'Start' }).click()
-  await expect(sentence(page)).toHaveText(`At risk. ${damaged} is damaged and takes no part. Losing one more stops writes.`)
+  await expect(sentence(page)).toContainText(`${damaged} is damaged and takes no part; losing one more stops writes.`)
   await expect(actions.getByRole('button', { name: 'Refill from the others…' })).toBeVisible()
   await inBothThemes(page, `members-damaged-${transport}`)
   await goTo(page, 'Alerts')
@@ -114,7 +114,7 @@ test('without a leader nobody is asked to hand leadership on', async ({ quorate 
   await expect(handOn).toBeEnabled()
   const others = ['n1', 'n2', 'n3'].filter((name) => name !== leader)
   for (const name of others) await page.getByRole('group', { name: `Actions on ${name}` }).getByRole('button', { name: 'Kill' }).click()
-  await expect(sentence(page)).toHaveText(/^No quorum\. /, { timeout: 30_000 })
+  await expect(sentence(page)).toHaveText(WRITES_STOPPED, { timeout: 30_000 })
   await expect(handOn).toBeDisabled({ timeout: 30_000 })
   const base = page.url()
   await chooseLanguage(page, 'zh-CN')

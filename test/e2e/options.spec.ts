@@ -1,7 +1,7 @@
 /** The options of a cluster: chosen as it is created, seen in force, changed while it runs and under load; and members of a chosen kind. */
 import type { Page } from '@playwright/test'
 import { expect, test } from './support'
-import { chooseLanguage, goTo, inBothThemes, leaderOf, QUORATE, sentence, startLocalCluster } from './support/story'
+import { allAgree, AT_RISK, chooseLanguage, goTo, inBothThemes, leaderOf, QUORATE, sentence, startLocalCluster } from './support/story'
 
 const RESTARTS = { timeout: 90_000 }
 
@@ -81,14 +81,14 @@ test('a change waits for a member that does not answer, is cancelled, and goes o
   const { page, transport } = quorate
   await page.getByRole('radio', { name: '5', exact: true }).click()
   await page.getByRole('button', { name: 'Start a local 5-node cluster' }).click()
-  await expect(sentence(page)).toHaveText(/^Quorate\. 5 of 5 voters/, { timeout: 60_000 })
+  await expect(sentence(page)).toHaveText(allAgree(5), { timeout: 60_000 })
   const leader = await leaderOf(page)
   // A follower that is restarted after the other followers.
   const last = leader === 'n5' ? 'n4' : 'n5'
   await goTo(page, 'Lab')
   const actions = page.getByRole('group', { name: `Actions on ${last}` })
   await actions.getByRole('button', { name: 'Pause' }).click()
-  await expect(sentence(page)).toHaveText(/^At risk\. /, { timeout: 30_000 })
+  await expect(sentence(page)).toHaveText(AT_RISK, { timeout: 30_000 })
   await panel(page).getByRole('button', { name: 'Change…' }).click()
   const dialog = page.getByRole('alertdialog')
   await dialog.getByRole('switch', { name: 'Forwarding' }).click()
@@ -105,14 +105,14 @@ test('a change waits for a member that does not answer, is cancelled, and goes o
   await expect(panel(page).getByText(/^With older values: /)).toContainText(last)
   await inBothThemes(page, `options-cancelled-${transport}`)
   await actions.getByRole('button', { name: 'Resume' }).click()
-  await expect(sentence(page)).toHaveText(/^Quorate\. 5 of 5 voters/, { timeout: 60_000 })
+  await expect(sentence(page)).toHaveText(allAgree(5), { timeout: 60_000 })
   await panel(page).getByRole('button', { name: 'Go on…' }).click()
   await expect(dialog.getByRole('listitem')).toHaveCount(2)
   await inBothThemes(page, `options-go-on-${transport}`)
   await dialog.getByRole('button', { name: 'Go on' }).click()
   await expect(rowOf(page, 'Forwarding').getByRole('cell').first()).toHaveText('Ondefault Off', RESTARTS)
   await expect(panel(page).getByText(/^With older values: /)).toBeHidden()
-  await expect(sentence(page)).toHaveText(/^Quorate\. 5 of 5 voters/, { timeout: 60_000 })
+  await expect(sentence(page)).toHaveText(allAgree(5), { timeout: 60_000 })
 })
 
 test('how reads are answered waits for a stop; what cannot be done says why', async ({ quorate }) => {
@@ -122,7 +122,7 @@ test('how reads are answered waits for a stop; what cannot be done says why', as
   await expect(sentence(page)).toHaveText(QUORATE)
   await goTo(page, 'Lab')
   await page.getByRole('group', { name: 'Actions on n3' }).getByRole('button', { name: 'Kill' }).click()
-  await expect(sentence(page)).toHaveText(/^At risk\. /)
+  await expect(sentence(page)).toHaveText(AT_RISK)
   await panel(page).getByRole('button', { name: 'Change…' }).click()
   const dialog = page.getByRole('alertdialog')
   await dialog.getByRole('switch', { name: 'Forwarding' }).click()
@@ -161,7 +161,7 @@ test('PBFT has an option of its own, and what its replicas do not say is shown a
   await expect(page.getByRole('switch', { name: 'Forwarding' })).toBeHidden()
   await page.getByRole('switch', { name: 'Tentative execution' }).click()
   await page.getByRole('button', { name: 'Start a local 4-node cluster' }).click()
-  await expect(sentence(page)).toHaveText(/^Quorate\. 4 of 4 voters/, { timeout: 60_000 })
+  await expect(sentence(page)).toHaveText(allAgree(4), { timeout: 60_000 })
   await goTo(page, 'Lab')
   await expect(rowOf(page, 'Protocol')).toContainText('PBFT')
   await expect(rowOf(page, 'Tentative execution')).toContainText('Ondefault Off')
@@ -174,7 +174,7 @@ test('PBFT has an option of its own, and what its replicas do not say is shown a
   await dialog.getByRole('switch', { name: 'Tentative execution' }).click()
   await dialog.getByRole('button', { name: 'Change the options' }).click()
   await expect(rowOf(page, 'Tentative execution')).toContainText('Offdefault', { timeout: 90_000 })
-  await expect(sentence(page)).toHaveText(/^Quorate\. 4 of 4 voters/, { timeout: 60_000 })
+  await expect(sentence(page)).toHaveText(allAgree(4), { timeout: 60_000 })
 })
 
 test('a node joins as what it was chosen to be: a learner does not vote, a witness does', async ({ quorate }) => {
@@ -204,6 +204,6 @@ test('a node joins as what it was chosen to be: a learner does not vote, a witne
   await dialog.getByRole('button', { name: 'Add the node' }).click()
   await expect(dialog).toBeHidden({ timeout: 30_000 })
   await expect(page.getByRole('row', { name: /^n5/ }).first()).toContainText('Witness', { timeout: 30_000 })
-  await expect(sentence(page)).toHaveText(/^Quorate\. 4 of 4 voters agree on n\d in term \d+\. Can lose 1 more\.$/, { timeout: 60_000 })
+  await expect(sentence(page)).toHaveText(allAgree(4), { timeout: 60_000 })
   await inBothThemes(page, `options-kinds-${transport}`)
 })

@@ -1,9 +1,8 @@
 /** The pictures of the README, taken of real clusters: `npm run e2e -- readme`, then copy them as docs/HACKING.md says. */
 import type { Page } from '@playwright/test'
 import { expect, screenshotPath, test } from './support'
-import { goTo, leaderOf, sentence, startLocalCluster } from './support/story'
+import { allAgree, AT_RISK, goTo, leaderOf, QUORATE, sentence, startLocalCluster } from './support/story'
 
-const SETTLED = /^Quorate\. 3 of 3 voters/
 
 async function pictureOf(page: Page, name: string): Promise<void> {
   await page.mouse.move(0, 0)
@@ -15,7 +14,7 @@ test('a cluster under load that lost its leader once, in pictures', { tag: '@pic
   const { page } = quorate
   const picture = (name: string): Promise<void> => pictureOf(page, name)
   await startLocalCluster(page)
-  await expect(sentence(page)).toHaveText(SETTLED)
+  await expect(sentence(page)).toHaveText(QUORATE)
   await goTo(page, 'Lab')
   await page.getByRole('button', { name: 'Start', exact: true }).last().click()
   const completed = page.locator('dl').getByText('Completed', { exact: true }).locator('xpath=following-sibling::dd')
@@ -24,7 +23,7 @@ test('a cluster under load that lost its leader once, in pictures', { tag: '@pic
   const leader = await leaderOf(page)
   const actions = page.getByRole('group', { name: `Actions on ${leader}` })
   await actions.getByRole('button', { name: 'Kill' }).click()
-  await expect(sentence(page)).toHaveText(/^At risk\. /)
+  await expect(sentence(page)).toHaveText(AT_RISK)
   await page.locator('main').evaluate((main) => main.scrollTo({ top: 0 }))
   await goTo(page, 'Alerts')
   await expect(page.getByText(new RegExp(`^${leader} does not answer`)).first()).toBeVisible()
@@ -37,7 +36,7 @@ test('a cluster under load that lost its leader once, in pictures', { tag: '@pic
   await expect.poll(completedNow, { timeout: 60_000 }).toBeGreaterThan(before + 1_500)
   await picture('lab')
   await actions.getByRole('button', { name: 'Start', exact: true }).click()
-  await expect(sentence(page)).toHaveText(SETTLED)
+  await expect(sentence(page)).toHaveText(QUORATE)
   await expect.poll(completedNow, { timeout: 60_000 }).toBeGreaterThan(before + 4_000)
   await goTo(page, 'Replication')
   await expect(page.locator('canvas').first()).toBeVisible()
@@ -62,11 +61,11 @@ test('a PBFT cluster with a liar in it, in a picture', { tag: '@pictures' }, asy
   const { page } = quorate
   await page.getByRole('radio', { name: 'PBFT' }).click()
   await page.getByRole('button', { name: 'Start a local 4-node cluster' }).click()
-  await expect(sentence(page)).toHaveText(/^Quorate\. 4 of 4 voters/, { timeout: 60_000 })
+  await expect(sentence(page)).toHaveText(allAgree(4), { timeout: 60_000 })
   await goTo(page, 'Lab')
   await page.getByRole('button', { name: 'Start', exact: true }).last().click()
   await page.getByLabel(`Behaviour of ${await leaderOf(page)}`).selectOption({ label: 'Equivocates' })
-  await expect(sentence(page)).toHaveText(/^At risk\. n\d has broken the protocol/, { timeout: 60_000 })
+  await expect(sentence(page)).toHaveText(/^Writes go on\. .* n\d has broken the protocol/, { timeout: 60_000 })
   // Exactly: what is read out to a screen reader holds the same words.
   await expect(page.getByText('Local cluster is starting', { exact: true })).toBeHidden({ timeout: 30_000 })
   await page.getByRole('button', { name: 'Stop the cluster' }).scrollIntoViewIfNeeded()

@@ -25,7 +25,7 @@ test('the leader is killed: another leads in a later term, an alert fires, and t
   const term = await termOf(page)
   await goTo(page, 'Lab')
   await page.getByRole('group', { name: `Actions on ${leader}` }).getByRole('button', { name: 'Kill' }).click()
-  await expect(sentence(page)).toHaveText(new RegExp(`^At risk\\. ${leader} .*Losing one more stops writes\\.$`))
+  await expect(sentence(page)).toHaveText(new RegExp(`^Writes go on\\. .* ${leader} is down.*losing one more stops writes\\.$`))
   await expect(page.getByText(`${leader} was killed`)).toBeVisible()
   await keep(page, `lab-killed-${transport}`)
 

@@ -184,7 +184,7 @@ describe.skipIf(!etcdInstalled())('an endpoint that is wrong', () => {
       expect(value(await client.call('clusters.list', {}))).toEqual([])
       expect(existsSync(path.join(folder, 'clusters.json')) ? readFileSync(path.join(folder, 'clusters.json'), 'utf8') : '').not.toContain('Orders')
       const { id: clusterId } = value(await client.call('engines.attach', { name: 'Orders', target: right }))
-      await untilState(client, clusterId, 'at-risk')
+      await untilState(client, clusterId, 'quorate')
       const secret = read(files.clientKey).split('\n')[1] ?? ''
       for (const name of readdirSync(folder)) if (statSync(path.join(folder, name)).isFile()) expect(readFileSync(path.join(folder, name)).includes(secret), name).toBe(false)
       expect(logged.join('\n')).not.toContain(secret)

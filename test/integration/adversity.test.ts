@@ -158,7 +158,7 @@ describe('the folder of another cluster', () => {
     const clusters = [await createCluster(client, 1, 'Left'), await createCluster(client, 1, 'Right')]
     const directoryOf = (id: string): string => path.join(folder, 'sandboxes', id, 'n1')
     for (const { id, name } of clusters) {
-      await untilState(client, id, 'at-risk')
+      await untilState(client, id, 'quorate')
       await put(await storeOf(client, id), 'name', name)
       value(await client.call('sandbox.stop', { clusterId: id }))
     }
@@ -180,7 +180,7 @@ describe('the folder of another cluster', () => {
     swap()
     for (const { id, name } of clusters) {
       value(await client.call('sandbox.start', { clusterId: id }))
-      await untilState(client, id, 'at-risk')
+      await untilState(client, id, 'quorate')
       expect(await get(await storeOf(client, id), 'name')).toBe(name)
     }
   })
@@ -202,7 +202,7 @@ describe('what is remembered of a cluster', () => {
     const second = await startConsole(folder)
     const notice = (await noticesOf(second.client)).find((each) => each.sentence.key === 'notice.sandbox-unreadable')
     expect(notice?.sentence.parameters).toMatchObject({ directory: path.dirname(file), reason: expect.stringContaining('it is not JSON') as string })
-    await untilState(second.client, other, 'at-risk')
+    await untilState(second.client, other, 'quorate')
     // A window that shows it gets answers, not silence.
     expect(await second.client.call('clusters.view', { clusterId })).toMatchObject({ ok: true })
     expect(await second.client.call('sandbox.state', { clusterId })).toMatchObject({ error: { code: 'not-a-sandbox' } })
@@ -212,7 +212,7 @@ describe('what is remembered of a cluster', () => {
     writeFileSync(file, sound)
     const { client } = await startConsole(folder)
     expect(value(await client.call('clusters.list', {})).find((each) => each.id === clusterId)).toMatchObject({ name: 'Renamed', critical: true })
-    await untilState(client, clusterId, 'at-risk')
+    await untilState(client, clusterId, 'quorate')
     expect(await get(await storeOf(client, clusterId), 'kept')).toBe('yes')
   })
 

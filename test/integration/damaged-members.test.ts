@@ -38,7 +38,7 @@ test.each(['raft', 'paxos'] as const)('a damaged member of %s does not count, an
   const [damaged = '', other = ''] = ['n1', 'n2', 'n3'].filter((each) => each !== leader)
   await damage(client, id, damaged)
   const risky = await untilState(client, id, 'at-risk')
-  expect(risky).toMatchObject({ margin: { voters: 3, agreeing: 2, canLose: 0 }, sentence: { key: 'state.at-risk.damaged', parameters: { names: damaged } } })
+  expect(risky).toMatchObject({ margin: { voters: 3, agreeing: 2, canLose: 0 }, sentence: { rest: [{}, { parameters: { troubleKey: 'trouble.damaged', names: damaged } }] } })
   expect(risky.issues.find(({ code }) => code === 'member-damaged')).toMatchObject({ nodeId: damaged, severity: 'critical', advice: 'advice.refill' })
   expect(await client.call('sandbox.member', { clusterId: id, change: { kind: 'refill', nodeId: other } })).toMatchObject({ ok: false, error: { code: 'wrong-state' } })
 
@@ -69,13 +69,13 @@ test('a damaged member of PBFT comes back under its own name, and votes once it 
   const before = await written(operations, 60)
   // The primary, in a group that nobody asks anything: no view would end by itself.
   await damage(client, id, 'n1')
-  expect(await untilState(client, id, 'at-risk')).toMatchObject({ margin: { agreeing: 3, canLose: 0 }, sentence: { key: 'state.at-risk.damaged' } })
+  expect(await untilState(client, id, 'at-risk')).toMatchObject({ margin: { agreeing: 3, canLose: 0 }, sentence: { rest: [{}, { parameters: { troubleKey: 'trouble.damaged' } }] } })
   const refill = () => client.call('sandbox.member', { clusterId: id, change: { kind: 'refill', nodeId: 'n1' } })
   expect(value(await refill())).toEqual({ nodeId: 'n1' })
   await until('it says that it is refilled', 20_000, async () => {
     const each = await derivationOf(client, id)
     expect(each.state).not.toBe('quorate')
-    return each.sentence.key === 'state.at-risk.refill' && each.topology.nodes.find((node) => node.id === 'n1')?.isRefilling === true ? each : undefined
+    return each.sentence.rest?.at(-1)?.parameters['troubleKey'] === 'trouble.refill' && each.topology.nodes.find((node) => node.id === 'n1')?.isRefilling === true ? each : undefined
   })
   const whole = await untilState(client, id, 'quorate', 60_000)
   expect(whole.margin).toMatchObject({ voters: 4, agreeing: 4, faulty: 0, canLose: 1 })
@@ -98,7 +98,7 @@ test('a member whose folder is gone is no new member: it has forgotten how it vo
   const { nodes } = await stateOf(client, id)
   rmSync(nodes.find(({ nodeId }) => nodeId === lost)?.directory ?? '', { recursive: true })
   expect(await start()).toMatchObject({ ok: false, error: { code: 'log-corrupt' } })
-  expect(await untilState(client, id, 'at-risk')).toMatchObject({ sentence: { key: 'state.at-risk.damaged' } })
+  expect(await untilState(client, id, 'at-risk')).toMatchObject({ sentence: { rest: [{}, { parameters: { troubleKey: 'trouble.damaged' } }] } })
 }, TIMEOUT_MS)
 
 test('writes that a majority forgot are told for as long as one member still knows of them', async () => {

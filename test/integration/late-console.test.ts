@@ -43,7 +43,7 @@ it('a console that did not run says that it is behind, blames no member, and goe
   await until('every answer to be older than the limit of the default interval', 15_000, async () =>
     (await momentOf(client, clusterId)).observations.every(({ atMs }) => Date.now() - atMs > 3_100))
   const { stdout } = await promisify(execFile)(process.execPath, [built.cliEntry, 'observe', 'Late', '--data', folder])
-  expect(stdout).toContain('Quorate. 3 of 3 voters agree')
+  expect(stdout).toContain('3 of 3 voters agree')
   // An alert about the stop would have fired by now.
   expect(value(await client.call('health.list', { clusterId, resolvedSinceMs: stoppedAtMs, limit: 100 }))).toEqual([])
 

@@ -206,7 +206,7 @@ test('a PBFT cluster of the console: a liar is a fault in force, seen by the oth
   const { id, engine } = await createCluster(client, 4, 'Generals', 'pbft')
   expect(engine).toBe('PBFT')
   const quorate = await untilState(client, id, 'quorate')
-  expect(quorate.sentence).toMatchObject({ key: 'state.quorate', parameters: { agreeing: 4, voters: 4, canLose: 1, fenceKey: 'fence.view' } })
+  expect(quorate).toMatchObject({ margin: { agreeing: 4, voters: 4, canLose: 1 }, fence: { value: { kind: 'view' } } })
   const primary = leaderOf(quorate)
   const writers = await startWriters(await clientOn(client, id))
   await progress(writers, 20)

@@ -34,7 +34,7 @@ test.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a clust
     while (!watching.stop) {
       const { state, margin, sentence } = await derivationOf(client, id)
       // While leadership is handed on nobody leads for a moment, and all members are there.
-      if (state !== 'no-quorum' || !sentence.key.startsWith('state.no-leader')) seen.add(state)
+      if (state !== 'no-quorum' || sentence.rest?.[0]?.key !== 'leads.undecided') seen.add(state)
       fewestBeyondQuorum = Math.min(fewestBeyondQuorum, margin.answering - margin.needed)
       await new Promise((resolve) => setTimeout(resolve, 20))
     }

@@ -69,7 +69,7 @@ describe('a local cluster', () => {
   it.each([1, 5, 7] as const)('of %i nodes comes up', async (nodes) => {
     const { client } = await startConsole()
     const { id: clusterId } = await createCluster(client, nodes)
-    const { margin } = await untilState(client, clusterId, nodes === 1 ? 'at-risk' : 'quorate')
+    const { margin } = await untilState(client, clusterId, 'quorate')
     expect(margin).toMatchObject({ voters: nodes, answering: nodes, agreeing: nodes })
   })
 

@@ -108,7 +108,7 @@ describe('files that cannot be used', () => {
     expect(status.notices.map((each) => each.sentence.key).sort()).toEqual(['notice.history.set-aside-corrupt', 'notice.settings-set-aside'])
     expect(status.databaseBytes).toBeGreaterThan(0)
     expect(value(await client.call('clusters.list', {}))).toMatchObject([{ id: clusterId, name: 'Survivor' }])
-    await untilState(client, clusterId, 'at-risk')
+    await untilState(client, clusterId, 'quorate')
     const aside = readdirSync(folder).filter((name) => /^(history\.db|settings\.json)\../.test(name) && !/-(wal|shm)$/.test(name))
     expect(aside.some((name) => readFileSync(path.join(folder, name), 'utf8') === rubbish)).toBe(true)
     for (const notice of status.notices) value(await client.call('system.dismiss', { noticeId: notice.id }))

@@ -20,8 +20,8 @@ const spoken = (moment: ReturnType<typeof group>): string => say(derive(moment, 
 
 describe('a group in which members may lie', () => {
   test('of four one may be lost, of seven two', () => {
-    expect(spoken(group(FOUR))).toBe('Quorate. 4 of 4 voters agree on n1 in view 0. Can lose 1 more.')
-    expect(spoken(group(SEVEN))).toBe('Quorate. 7 of 7 voters agree on n1 in view 0. Can lose 2 more.')
+    expect(spoken(group(FOUR))).toBe('Writes go on. n1 leads (view 0). 4 of 4 voters agree; can lose 1.')
+    expect(spoken(group(SEVEN))).toBe('Writes go on. n1 leads (view 0). 7 of 7 voters agree; can lose 2.')
     expect(derive(group(FOUR), NOW).margin).toMatchObject({ voters: 4, agreeing: 4, faulty: 0, needed: 3, canLose: 1 })
   })
 
@@ -32,12 +32,12 @@ describe('a group in which members may lie', () => {
   })
 
   test('a primary that is down takes nothing with it: the others change the view as soon as there is something to decide', () => {
-    expect(spoken(group(FOUR, { n1: silent('n1', 'ended') }))).toBe('At risk. n1 does not answer. Losing one more stops writes.')
+    expect(spoken(group(FOUR, { n1: silent('n1', 'ended') }))).toBe('Writes go on. The others still name n1 as leader (view 0). n1 is down; losing one more stops writes.')
   })
 
   test('one that lost its log does not count until it votes again, nor does the group end where it is the primary', () => {
     const moment = group(FOUR, { n1: { role: 'learner', leader: null, refill: 'view' } })
-    expect(spoken(moment)).toBe('At risk. n1 is refilled and does not vote yet: it waits for a later view. Losing one more stops writes.')
+    expect(spoken(moment)).toBe('Writes go on. The others still name n1 as leader (view 0). n1 is refilled and does not vote yet: it waits for a later view; losing one more stops writes.')
     expect(derive(moment, NOW)).toMatchObject({ margin: { agreeing: 3, canLose: 0 }, topology: { nodes: [{ id: 'n1', isRefilling: true }, {}, {}, {}] } })
   })
 
@@ -48,9 +48,9 @@ describe('a group in which members may lie', () => {
 
   test('a liar counts as lost, though it answers and agrees', () => {
     const moment = group(FOUR, { n2: { accuses: ['n1'] }, n3: { accuses: ['n1'] } })
-    expect(spoken(moment)).toBe('At risk. n1 has broken the protocol, according to other members. Losing one more stops writes.')
+    expect(spoken(moment)).toBe('Writes go on. n1 leads (view 0). n1 has broken the protocol, according to other members; losing one more stops writes.')
     expect(derive(moment, NOW).margin).toMatchObject({ agreeing: 4, faulty: 1, canLose: 0, critical: FOUR })
-    expect(spoken(group(SEVEN, { n2: { accuses: ['n1'] } }))).toBe('At risk. n1 has broken the protocol, according to other members. Can lose 1 more.')
+    expect(spoken(group(SEVEN, { n2: { accuses: ['n1'] } }))).toBe('Writes go on. n1 leads (view 0). n1 has broken the protocol, according to other members; can lose 1 more.')
   })
 
   test('more liars than the group tolerates are no matter of margin', () => {
@@ -61,7 +61,7 @@ describe('a group in which members may lie', () => {
   test('a member that says nothing to the others is not counted on, though it answers the console', () => {
     const silentTo = (id: string): Told => ({ peers: [{ ...peer(id, 0), lag: { ...peer(id, 0).lag, silentForMs: 60_000 } }] })
     const moment = group(FOUR, { n2: silentTo('n4'), n3: silentTo('n4') })
-    expect(spoken(moment)).toBe('At risk. n4 says nothing to the others. Losing one more stops writes.')
+    expect(spoken(moment)).toBe('Writes go on. n1 leads (view 0). n4 says nothing to the others; losing one more stops writes.')
     expect(derive(moment, NOW).margin).toMatchObject({ answering: 4, agreeing: 3, canLose: 0 })
     // One word is not enough: whoever says it may lie.
     expect(derive(group(FOUR, { n2: silentTo('n4') }), NOW).state).toBe('quorate')
@@ -106,7 +106,7 @@ describe('a group in which members may lie', () => {
 test('ballots are written as the protocol writes them', () => {
   const fence = { kind: 'ballot' as const, value: 7n * 1024n + 2n, label: '7.n2' }
   const moment = momentOf(['n1', 'n2', 'n3'].map((id) => answered(id, { role: id === 'n2' ? 'leader' : 'follower', fence })))
-  expect(spoken(moment)).toBe('Quorate. 3 of 3 voters agree on n2 in ballot 7.n2. Can lose 1 more.')
+  expect(spoken(moment)).toBe('Writes go on. n2 leads (ballot 7.n2). 3 of 3 voters agree; can lose 1.')
   const cells = derive(moment, NOW).matrix.rows.flatMap(({ cells: each }) => each.filter(({ column }) => column === 'fence'))
   expect(cells.map(({ claim }) => ('value' in claim ? claim.value : ''))).toEqual(['7.n2', '7.n2', '7.n2'])
 })

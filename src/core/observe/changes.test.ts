@@ -30,10 +30,10 @@ describe('events', () => {
       moment = next
     }
     expect(told).toEqual([
-      ['node-down n2', 'leader-lost n2', 'quorum-lost'],
-      ['election-started n3', 'epoch-changed', 'disagreement'],
+      ['node-down n2', 'leader-lost n2'],
+      ['election-started n3', 'epoch-changed'],
       ['leader-elected n3'],
-      ['quorum-regained', 'agreement'],
+      [],
       ['node-up n2'],
     ])
   })

@@ -12,7 +12,7 @@ describe('a member whose data is damaged', () => {
   const found = derive(momentOf([answered('n1'), leader('n2'), silent('n3', 'damaged')]), NOW)
   test('does not count, and is called by what it is', () => {
     expect(found).toMatchObject({ state: 'at-risk', margin: { agreeing: 2, canLose: 0 } })
-    expect(say(found.sentence)).toBe('At risk. n3 is damaged and takes no part. Losing one more stops writes.')
+    expect(say(found.sentence)).toBe('Writes go on. n2 leads (term 7). n3 is damaged and takes no part; losing one more stops writes.')
   })
   test('is one issue, with the way to fill it again', () => {
     expect(found.issues.filter(({ nodeId }) => nodeId === 'n3')).toMatchObject([{ code: 'member-damaged', severity: 'critical', advice: 'advice.refill' }])
@@ -23,19 +23,19 @@ describe('the state in words', () => {
   const withLearner = expecting(['n1', 'n2', 'n3'], ['n4'])
   const five = ['n1', 'n2', 'n3', 'n4', 'n5']
   const table: readonly [string, ClusterMoment, string, (readonly ClusterMoment[])?][] = [
-    ['all agree', quorate(), 'Quorate. 3 of 3 voters agree on n2 in term 7. Can lose 1 more.'],
-    ['one is silent', momentOf([answered('n1'), leader('n2'), silent('n3')]), 'At risk. n3 has not answered for 12 s. Losing one more stops writes.', [quorate(NOW - 12_000)]],
-    ['one was never heard', momentOf([answered('n1'), leader('n2')]), 'At risk. n3 does not answer. Losing one more stops writes.'],
+    ['all agree', quorate(), 'Writes go on. n2 leads (term 7). 3 of 3 voters agree; can lose 1.'],
+    ['one is silent', momentOf([answered('n1'), leader('n2'), silent('n3')]), 'Writes go on. n2 leads (term 7). n3 is silent for 12 s; losing one more stops writes.', [quorate(NOW - 12_000)]],
+    ['one was never heard', momentOf([answered('n1'), leader('n2')]), 'Writes go on. n2 leads (term 7). n3 does not answer; losing one more stops writes.'],
     ['two of five are silent', momentOf([...['n1', 'n3'].map((id) => answered(id, { voters: five })), leader('n2', { voters: five }), silent('n4'), silent('n5')], expecting(five)),
-      'At risk. n4, n5 do not answer. Losing one more stops writes.'],
+      'Writes go on. n2 leads (term 7). n4, n5 are silent; losing one more stops writes.'],
     ['one of five is silent', momentOf([...['n1', 'n3', 'n4'].map((id) => answered(id, { voters: five })), leader('n2', { voters: five }), silent('n5')], expecting(five)),
-      'At risk. n5 does not answer. Can lose 1 more.'],
+      'Writes go on. n2 leads (term 7). n5 is silent; can lose 1 more.'],
     ['a partitioned candidate', momentOf([answered('n1'), leader('n2'), answered('n3', { role: 'candidate', term: 9, leader: null })]),
-      'At risk. n3 does not follow n2 in term 7. Losing one more stops writes.'],
+      'Writes go on. n2 leads (term 7). n3 does not follow; losing one more stops writes.'],
     ['a majority is down', momentOf([answered('n1', { leader: null, role: 'candidate', term: 8 }), silent('n2', 'refused'), silent('n3')]),
-      'No quorum. 1 of 3 voters answers; writes have stopped for 48 s.', [quorate(NOW - 49_000), momentOf([silent('n2', 'refused', NOW - 48_000)], undefined, NOW - 48_000)]],
+      'Writes have stopped for 48 s. 1 of 3 voters answers. n2, n3 do not answer for 49 s.', [quorate(NOW - 49_000), momentOf(['n2', 'n3'].map((id) => silent(id, 'refused', NOW - 48_000)), undefined, NOW - 48_000)]],
     ['nobody leads', momentOf(['n1', 'n2', 'n3'].map((id) => answered(id, { leader: null }))),
-      'No quorum. 3 of 3 voters answer but no majority agrees on a leader; writes have stopped.'],
+      'Writes have stopped. No leader, though 3 of 3 voters answer.'],
     ['nothing heard for long', { ...quorate(NOW - 120_000), atMs: NOW }, 'Unknown. Nothing heard for 2 min; last seen quorate.', [quorate(NOW - 120_000)]],
     ['a console that is late', quorate(NOW - 6_000), 'This console is behind. What it shows is 6 s old; the cluster was last seen quorate.'],
     ['a console that is late, before the first election', momentOf([answered('n1', { leader: null, term: 0, last: 0, committed: 0, applied: 0, atMs: NOW - 6_000 })], undefined, NOW - 6_000),
@@ -43,13 +43,13 @@ describe('the state in words', () => {
     ['nothing heard ever', momentOf([]), 'Unknown. Nothing has been heard yet.'],
     ['behind a broken tunnel', momentOf([answered('n1'), silent('n2', 'tunnel-down'), silent('n3', 'tunnel-down')]), 'Unknown. 1 of 3 voters answers, too few to tell.'],
     ['every question timed out, so the console itself may be cut off', momentOf(['n1', 'n2', 'n3'].map((id) => silent(id))), 'Unknown. Nothing heard for 30 s; last seen quorate.', [quorate(NOW - 30_000)]],
-    ['every connection was refused', momentOf(['n1', 'n2', 'n3'].map((id) => silent(id, 'refused'))), 'No quorum. 0 of 3 voters answer; writes have stopped.'],
+    ['every connection was refused', momentOf(['n1', 'n2', 'n3'].map((id) => silent(id, 'refused'))), 'Writes have stopped. 0 of 3 voters answer. n1, n2, n3 refuse connections.'],
     ['before the first election', momentOf(['n1', 'n2'].map((id) => answered(id, { leader: null, term: 0, last: 0, committed: 0, applied: 0 }))),
       'Starting. 2 of 3 voters answer; no leader has been elected yet.'],
     ['stopped on purpose', momentOf(['n1', 'n2', 'n3'].map((id) => silent(id, 'stopped'))), 'Stopped. All 3 voters were stopped.'],
-    ['a single voter', momentOf([leader('n1', { voters: ['n1'] })], expecting(['n1'])), 'At risk. n1, the only voter, leads in term 7. Losing it stops writes.'],
+    ['a single voter', momentOf([leader('n1', { voters: ['n1'] })], expecting(['n1'])), 'Writes go on. n1 leads (term 7). One voter, as built.'],
     ['a learner is missing', momentOf([...['n1', 'n3'].map((id) => answered(id, { learners: ['n4'] })), leader('n2', { learners: ['n4'] }), silent('n4')], withLearner),
-      'Quorate. 3 of 3 voters agree on n2 in term 7. Can lose 1 more.'],
+      'Writes go on. n2 leads (term 7). n4 does not answer: no answer in time. 3 of 3 voters agree; can lose 1.'],
   ]
   test.each(table)('%s', (_name, moment, words, earlier) => expect(spoken(moment, NOW, earlier)).toBe(words))
 
@@ -67,7 +67,7 @@ describe('the state in words', () => {
   test('members are called by name', () => {
     const expected = [...expecting(['n1', 'n2']), { id: 'ab12', name: 'tokyo', endpoint: 'x:1', voter: true }]
     const moment = momentOf([answered('n1', { leader: 'ab12', voters: ['n1', 'n2', 'ab12'] }), answered('n2', { leader: 'ab12' }), leader('ab12', { voters: ['n1', 'n2', 'ab12'] })], expected)
-    expect(spoken(moment)).toBe('Quorate. 3 of 3 voters agree on tokyo in term 7. Can lose 1 more.')
+    expect(spoken(moment)).toContain('tokyo leads (term 7).')
   })
 })
 
@@ -89,7 +89,7 @@ describe('between two configurations', () => {
     expect(derive(between(silent('n1', 'refused'), silent('n3'), answered('n4', words)), NOW).margin.canLose).toBeLessThan(0)
   })
 
-  test('all four agree: one more may fail', () => expect(spoken(between(...['n1', 'n3', 'n4'].map((id) => answered(id, words))))).toBe('Quorate. 4 of 4 voters agree on n2 in term 7. Can lose 1 more.'))
+  test('all four agree: one more may fail', () => expect(spoken(between(...['n1', 'n3', 'n4'].map((id) => answered(id, words))))).toBe('Writes go on. n2 leads (term 7). 4 of 4 voters agree; can lose 1.'))
 })
 
 describe('margin', () => {
@@ -171,11 +171,11 @@ describe('margin', () => {
       return { ...member, ...(host !== '' && { host }), ...(domain !== undefined && { domain }) }
     })
     const moment = momentOf([leader('n1', { voters, leader: 'n1' }), ...voters.slice(1).map((id) => answered(id, { voters, leader: 'n1' }))], expected)
-    expect(say(derive(moment, NOW).sentence)).toMatch(new RegExp(`Can lose \\d more\\.${told}$`))
+    expect(say(derive(moment, NOW).sentence)).toMatch(new RegExp(`can lose \\d\\.${told}$`))
     // Once any loss stops writes, places say nothing new.
     const hurt = { ...moment, observations: moment.observations.map((each) => (voters.indexOf(each.nodeId) >= Math.ceil(voters.length / 2) ? silent(each.nodeId, 'ended') : each)) }
     expect(say(derive(hurt, NOW).sentence)).toMatch(/stops writes\.$/)
-    expect(derive(hurt, NOW).sentence.key).not.toContain('places')
+    expect(say(derive(hurt, NOW).sentence)).not.toContain('Losing')
   })
 })
 
@@ -260,11 +260,11 @@ describe('topology and issues', () => {
   test('a cluster that is well has no issues; each fault has its own', () => {
     expect(derive(quorate(), NOW).issues).toEqual([])
     const keys = (observations: readonly NodeObservation[]): string[] => derive(momentOf(observations), NOW).issues.map(({ key }) => key)
-    expect(keys([answered('n1'), leader('n2'), silent('n3')])).toEqual(['node-failed:n3', 'quorum-at-risk', 'low-availability'])
-    expect(keys([answered('n1', { leader: null }), silent('n2', 'refused'), silent('n3', 'refused')])).toEqual(['node-failed:n2', 'node-failed:n3', 'quorum-lost', 'low-availability'])
+    expect(keys([answered('n1'), leader('n2'), silent('n3')])).toEqual(['node-failed:n3'])
+    expect(keys([answered('n1', { leader: null }), silent('n2', 'refused'), silent('n3', 'refused')])).toEqual(['node-failed:n2', 'node-failed:n3', 'quorum-lost'])
     expect(keys(['n1', 'n2', 'n3'].map((id) => answered(id, { leader: null })))).toEqual(['no-leader'])
     expect(keys([answered('n1', { rttMs: 400 }), leader('n2'), answered('n3')])).toEqual(['high-latency:n1'])
-    expect(keys([answered('n1', { alarms: ['NOSPACE'] }), leader('n2', { peers: [peer('n1', 5_000)] }), answered('n3')])).toEqual(['replication-lag:n1', 'engine-alarm:n1:NOSPACE'])
+    expect(keys([answered('n1', { alarms: ['NOSPACE'] }), leader('n2', { peers: [peer('n1', 5_000)] }), answered('n3')])).toEqual(['replication-lag:n1', 'engine-alarm:NOSPACE'])
     expect(keys(['n1', 'n2', 'n3'].map((id) => silent(id, 'stopped')))).toEqual([])
   })
 
@@ -290,7 +290,7 @@ describe('acknowledged data that is lost', () => {
   test('is proven by a member that has committed more than a later leader holds; it does not count in the margin', () => {
     const found = derive(momentOf([ahead, shortened, follower]), NOW)
     expect(found).toMatchObject({ state: 'at-risk', margin: { voters: 3, agreeing: 2, canLose: 0 } })
-    expect(say(found.sentence)).toBe('At risk. Acknowledged writes are lost, as n1 proves. Losing one more stops writes.')
+    expect(say(found.sentence)).toBe('Writes go on. n2 leads (term 8). Acknowledged writes are lost, as n1 proves; losing one more stops writes.')
     expect(found.issues.find(({ code }) => code === 'data-lost')).toMatchObject({ severity: 'critical', nodeId: 'n1', by: ['n1', 'n2'], sentence: { parameters: { had: 500, has: 300, leader: 'n2' } } })
     // One more is lost, and writes stop, although two of three answer and name one leader.
     expect(derive(momentOf([ahead, shortened, silent('n3', 'ended')]), NOW, undefined, [before]).state).toBe('no-quorum')

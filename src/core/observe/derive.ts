@@ -2,6 +2,7 @@
 import { present } from '../base'
 import type { Claim, ClusterMoment, Fence } from '../observation'
 import { isUnknown, unknown } from '../observation'
+import { needOf, sentenceOf, sentenceOfAll, type Findings } from './answers'
 import { disagreementsOf } from './disagreements'
 import { earlierOf, recall, type Earlier } from './earlier'
 import { partsOf } from './groups'
@@ -10,7 +11,7 @@ import { lagOf } from './lag'
 import { knownData } from './lost-data'
 import { marginOf, stateOf } from './margin'
 import { matrixOf } from './matrix'
-import { behindSentence, CONSOLE, inGroup, sentenceOf, sentenceOfAll, withPlaces } from './sentence'
+import { behindSentence, CONSOLE, inGroup } from './sentence'
 import type { Reign, Survey, Voice } from './survey'
 import { compareFences, surveyOf } from './survey'
 import { DEFAULT_THRESHOLDS } from './thresholds'
@@ -70,15 +71,18 @@ export function asOf(known: ClusterDerivation, nowMs: number, { staleAfterMs }: 
 
 interface Derived {
   readonly survey: Survey
-  readonly group: GroupDerivation
+  readonly earlier: Earlier
+  readonly group: Omit<GroupDerivation, 'sentence'>
 }
+
+const findingsOf = ({ survey, earlier, group: { state, margin } }: Derived, issues: Findings['issues']): Findings => ({ survey, state, margin, earlier, issues })
 
 function deriveGroup(groupId: string, moment: ClusterMoment, asOfMs: number, thresholds: Thresholds, earlier: Earlier): Derived {
   const survey = surveyOf(moment, asOfMs, thresholds, knownData(moment, earlier).lost)
   const state = stateOf(survey, earlier)
   const margin = marginOf(survey, state)
-  return { survey, group: {
-    groupId, state, sentence: withPlaces(sentenceOf(survey, state, margin, earlier), margin), leader: leaderClaim(survey, state), fence: fenceClaim(survey), margin,
+  return { survey, earlier, group: {
+    groupId, state, leader: leaderClaim(survey, state), fence: fenceClaim(survey), margin,
     matrix: matrixOf(survey), disagreements: disagreementsOf(survey), positions: positionsOf(survey), lag: lagOf(survey, earlier),
   } }
 }
@@ -96,15 +100,15 @@ function deriveAll(moment: ClusterMoment, groups: readonly Derived[], worst: Der
   const shown = { ...moment, observations: moment.observations.map((each) => ({ ...each, groups: each.groups.filter((group) => group.groupId === groupId) })) }
   const survey = surveyOf(shown, nowMs, thresholds)
   const topology = topologyOf(survey)
-  return {
-    clusterId: moment.clusterId, atMs: nowMs, ...words, sentence: sentenceOfAll(groups.map(({ group }) => group)), topology, groups: groups.map(({ group }) => group),
-    issues: [
-      ...groups.flatMap((each) => issuesOf({ ...each.group, survey: each.survey, links: [] }, 'group').map((issue) => (
-        { ...issue, key: `${issue.key}@${each.group.groupId}`, sentence: inGroup(each.group.groupId, issue.sentence) }))),
-      ...issuesOf({ ...words, survey, links: topology.links }, 'members'),
-      ...vitalIssuesOf(survey, NO_EARLIER_VITALS),
-    ],
-  }
+  const issues = [
+    ...groups.flatMap((each) => issuesOf({ ...each.group, survey: each.survey, links: [] }, 'group').map((issue) => (
+      { ...issue, key: `${issue.key}@${each.group.groupId}`, sentence: inGroup(each.group.groupId, issue.sentence) }))),
+    ...issuesOf({ ...words, survey, links: topology.links }, 'members'),
+    ...vitalIssuesOf(survey, NO_EARLIER_VITALS),
+  ]
+  const findings = findingsOf(worst, issues)
+  const told = groups.map((each) => ({ ...each.group, sentence: sentenceOf(findingsOf(each, [])) }))
+  return { clusterId: moment.clusterId, atMs: nowMs, ...words, need: needOf(findings), sentence: sentenceOfAll(findings, told), topology, groups: told, issues }
 }
 
 /**
@@ -126,5 +130,6 @@ export function derive(
   const { groupId: _only, ...words } = worst.group
   const topology = topologyOf(worst.survey)
   const issues = [...issuesOf({ ...words, survey: worst.survey, links: topology.links }, 'both'), ...vitalIssuesOf(worst.survey, before.vitals)]
-  return asOf({ clusterId: moment.clusterId, atMs: asOfMs, ...words, topology, issues, groups: [] }, nowMs, thresholds)
+  const findings = findingsOf(worst, issues)
+  return asOf({ clusterId: moment.clusterId, atMs: asOfMs, ...words, need: needOf(findings), sentence: sentenceOf(findings), topology, issues, groups: [] }, nowMs, thresholds)
 }

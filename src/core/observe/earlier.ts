@@ -2,12 +2,14 @@
  * What came before a moment, as far as a derivation needs it: when each member last answered, when a quorum was last seen,
  * and the latest lag readings. Built from a list of moments or kept up to date moment by moment.
  */
-import type { ClusterMoment } from '../observation'
+import type { ClusterMoment, Measured } from '../observation'
 import { isUnknown } from '../observation'
 import { lagReadings } from './lag-readings'
 import { partsOf } from './groups'
 import { knownData, type KnownData } from './lost-data'
-import { leads, mainGroup, surveyOf } from './survey'
+import { hasBeenLed, stateOf } from './margin'
+import { beginningsOf, type Beginnings } from './since'
+import { surveyOf } from './survey'
 import { DEFAULT_THRESHOLDS, TREND_LIMITS } from './thresholds'
 import type { Thresholds } from './types'
 import { NO_EARLIER_VITALS, rememberVitals, type EarlierVitals } from './vital-issues'
@@ -17,14 +19,15 @@ export interface LagPoint {
   readonly value: number
 }
 
-export interface Earlier extends KnownData {
+export interface Earlier extends KnownData, Beginnings {
   /** Per member: its last answer. */
   readonly answeredAtMs: ReadonlyMap<string, number>
   /** When a quorum was last seen to hold; null: never. */
   readonly quorumAtMs: number | null
-  /** Since when the quorum is missing, if it was ever there. */
-  readonly quorumLostAtMs: number | null
-  readonly marginAtQuorum: 'quorate' | 'at-risk' | null
+  /** The last state in which it was known whether writes go on; null if there was none. */
+  readonly lastSeen: 'quorate' | 'at-risk' | 'no-quorum' | null
+  /** Since when some round trip or lag is over its limit without a break; null if none is. */
+  readonly strainedSinceMs: number | null
   /** Directions that have been up, as "from>to". */
   readonly linked: ReadonlySet<string>
   /** Some member has named a leader, or holds entries that only a leader can have written. */
@@ -42,17 +45,8 @@ export interface Earlier extends KnownData {
 export const linkKey = (fromId: string, toId: string): string => `${fromId}>${toId}`
 
 export const NOTHING_EARLIER: Earlier = {
-  answeredAtMs: new Map(), linked: new Set(), quorumAtMs: null, quorumLostAtMs: null, marginAtQuorum: null, everLed: false, lag: new Map(), words: new Map(), lost: new Map(),
-  groupId: '', memberIds: [], groups: new Map(), vitals: NO_EARLIER_VITALS,
-}
-
-export function hasBeenLed(moment: ClusterMoment): boolean {
-  return moment.observations.some((observation) => {
-    const group = mainGroup(observation)
-    if (group === null) return false
-    if (leads(group) || (!isUnknown(group.leaderId) && group.leaderId !== null)) return true
-    return [group.log.last, group.log.committed].some((position) => !isUnknown(position) && position.value > 0n)
-  })
+  answeredAtMs: new Map(), linked: new Set(), quorumAtMs: null, lastSeen: null, strainedSinceMs: null, everLed: false, lag: new Map(), words: new Map(), lost: new Map(),
+  watchedAtMs: null, reigns: new Map(), outage: null, groupId: '', memberIds: [], groups: new Map(), vitals: NO_EARLIER_VITALS,
 }
 
 function extendLag(known: Earlier['lag'], moment: ClusterMoment, readings: readonly { nodeId: string; atMs: number; value: number | null }[]): Earlier['lag'] {
@@ -95,16 +89,19 @@ export function earlierOf(earlier: Earlier, groupId: string): Earlier {
 function rememberGroup(earlier: Earlier, moment: ClusterMoment, thresholds: Thresholds): Omit<Earlier, 'answeredAtMs' | 'linked' | 'groupId' | 'memberIds' | 'groups'> {
   const known = knownData(moment, earlier)
   const survey = surveyOf(moment, moment.atMs, thresholds, known.lost)
-  const agreeing = survey.reign?.agreeing.size ?? 0
-  const whole = agreeing === survey.voters.length && agreeing > survey.needed
+  const state = stateOf(survey, earlier)
+  const readings = lagReadings(survey)
+  const isSlow = ({ rttMs }: { readonly rttMs: Measured<number> }): boolean => !isUnknown(rttMs) && rttMs > thresholds.highLatencyMs
+  const isStrained = readings.some(({ distance }) => (distance ?? 0) > thresholds.lagEntries) || moment.observations.some((each) => isSlow(each) || each.links.some(isSlow))
   return {
     ...known,
     quorumAtMs: survey.quorum ? moment.atMs : earlier.quorumAtMs,
-    quorumLostAtMs: survey.quorum ? null : (earlier.quorumLostAtMs ?? (earlier.quorumAtMs === null ? null : moment.atMs)),
-    marginAtQuorum: survey.quorum ? (whole ? 'quorate' : 'at-risk') : earlier.marginAtQuorum,
+    ...beginningsOf(survey, state, earlier),
+    lastSeen: state === 'quorate' || state === 'at-risk' || state === 'no-quorum' ? state : earlier.lastSeen,
+    strainedSinceMs: isStrained ? (earlier.strainedSinceMs ?? moment.atMs) : null,
     everLed: earlier.everLed || hasBeenLed(moment),
     vitals: rememberVitals(earlier.vitals, survey),
-    lag: extendLag(earlier.lag, moment, lagReadings(survey).map(({ voice, atMs, distance }) => ({ nodeId: voice.id, atMs, value: distance }))),
+    lag: extendLag(earlier.lag, moment, readings.map(({ voice, atMs, distance }) => ({ nodeId: voice.id, atMs, value: distance }))),
   }
 }
 

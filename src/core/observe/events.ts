@@ -5,7 +5,7 @@ import { disagreementsOf } from './disagreements'
 import { earlierOf, linkKey, NOTHING_EARLIER, type Earlier } from './earlier'
 import { partsOf } from './groups'
 import { knownData } from './lost-data'
-import { marginOf, stateOf } from './margin'
+import { lacksMajority, marginOf, stateOf } from './margin'
 import { fenceParameters, inGroup, lossInWords, sentence } from './sentence'
 import type { Survey } from './survey'
 import { authoritativeMembers, compareFences, fenceLabel, fenceText, leads, mainGroup, nameOf, surveyOf } from './survey'
@@ -136,14 +136,17 @@ function memberEvents({ before, after }: Pair): Draft[] {
   ]
 }
 
-function quorumEvents({ before, after }: Pair): Draft[] {
+function quorumEvents({ before, after, earlier }: Pair): Draft[] {
   const was = stateOf(before, NOTHING_EARLIER)
   const is = stateOf(after, NOTHING_EARLIER)
   const margin = marginOf(after, is)
   const counts = { answering: margin.answering, agreeing: margin.agreeing, voters: margin.voters }
-  if (before.quorum && is === 'no-quorum') return [draft('quorum-lost', 'critical', sentence('event.quorum-lost', counts))]
-  if (was === 'no-quorum' && after.quorum) return [draft('quorum-regained', 'info', sentence('event.quorum-regained', counts))]
-  return []
+  const lacked = was === 'no-quorum' && (earlier?.outage?.lackedMajority === true || lacksMajority(before))
+  if ((before.quorum || was === 'no-quorum') && !lacked && is === 'no-quorum' && lacksMajority(after)) return [draft('quorum-lost', 'critical', sentence('event.quorum-lost', counts))]
+  if (was !== 'no-quorum' || !after.quorum) return []
+  if (lacked) return [draft('quorum-regained', 'info', sentence('event.quorum-regained', counts))]
+  const sinceMs = earlier?.outage?.sinceMs ?? null
+  return sinceMs === null ? [] : [draft('no-leader', 'info', sentence('event.no-leader', { forMs: Math.round(after.nowMs - sinceMs) }))]
 }
 
 function disagreementEvents({ before, after }: Pair): Draft[] {
@@ -151,8 +154,10 @@ function disagreementEvents({ before, after }: Pair): Draft[] {
   const is = disagreementsOf(after)
   const twoLeaders = (found: typeof is): boolean => found.some(({ about }) => about === 'leaders-in-one-reign')
   if (twoLeaders(is) && !twoLeaders(was)) return [draft('disagreement', 'critical', sentence('event.two-leaders', {}))]
-  if (is.length > 0 && was.length === 0) return [draft('disagreement', 'warning', sentence('event.disagreement', { aboutKey: `about.${is[0]?.about ?? 'leader'}` }))]
-  if (is.length === 0 && was.length > 0) return [draft('agreement', 'info', sentence('event.agreement', {}))]
+  // During an election members differ as a matter of course.
+  const differed = before.quorum && was.length > 0
+  if (after.quorum && is.length > 0 && !differed) return [draft('disagreement', 'warning', sentence('event.disagreement', { aboutKey: `about.${is[0]?.about ?? 'leader'}` }))]
+  if (after.quorum && is.length === 0 && differed) return [draft('agreement', 'info', sentence('event.agreement', {}))]
   return []
 }
 

@@ -20,13 +20,13 @@ const hurt = momentOf([n1, n2, n3, silent('n4', 'ended', NOW + 1), silent('n5', 
 describe('a cluster of several groups', () => {
   test('is as well as its worst group', () => {
     const well = derive(calm, NOW)
-    expect(say(well.sentence)).toBe('Quorate. Each of 2 groups can lose 1 more.')
+    expect(say(well.sentence)).toBe('Writes go on. Each of 2 groups can lose 1.')
     expect([well.state, well.issues]).toEqual(['quorate', []])
     const ill = derive(hurt, NOW + 1, undefined, [calm])
-    expect(say(ill.sentence)).toBe('No quorum. 1 of 3 voters answers; writes have stopped for 1 ms. Worst group: mail. Groups in this state: 1 of 2.')
+    expect(say(ill.sentence)).toBe('Writes have stopped. 1 of 3 voters answers. n4, n5 are down for 1 ms. Worst group: mail. Groups in this state: 1 of 2.')
     expect(ill.groups.map(({ groupId, state, margin, sentence }) => [groupId, state, margin.voters, margin.canLose, say(sentence)])).toEqual([
-      ['mail', 'no-quorum', 3, -2, 'No quorum. 1 of 3 voters answers; writes have stopped for 1 ms.'],
-      ['orders', 'quorate', 3, 1, 'Quorate. 3 of 3 voters agree on n1 in term 7. Can lose 1 more.'],
+      ['mail', 'no-quorum', 3, -2, 'Writes have stopped. 1 of 3 voters answers. n4, n5 are down for 1 ms.'],
+      ['orders', 'quorate', 3, 1, 'Writes go on. n1 leads (term 7). 3 of 3 voters agree; can lose 1.'],
     ])
   })
 
@@ -34,11 +34,10 @@ describe('a cluster of several groups', () => {
     expect(derive(hurt, NOW + 1, undefined, [calm]).issues.map(({ key, sentence }) => [key, say(sentence)])).toEqual([
       ['quorum-lost@mail', 'Group mail: Quorum lost. 1 of 3 voters answers; 2 are needed. Writes have stopped.'],
       ['node-failed:n4', 'n4 does not answer: its process is not running.'], ['node-failed:n5', 'n5 does not answer: its process is not running.'],
-      ['low-availability', 'Low availability. 1 of 3 voters answers (33 %).'],
     ])
     expect(eventsBetween(calm, hurt).map(({ sentence }) => say(sentence))).toEqual([
       'n4 stopped answering: its process is not running.', 'n5 stopped answering: its process is not running.',
-      'Group mail: n4 no longer leads in term 12.', 'Group mail: Quorum lost: 0 of 3 voters agree.',
+      'Group mail: n4 no longer leads in term 12.', 'Group mail: Quorum lost: 1 of 3 voters answers.',
     ])
   })
 
@@ -56,13 +55,13 @@ describe('a cluster of several groups', () => {
 })
 
 test.each<[QuorumRule, number, string, number | null]>([
-  ['majority', 3, 'quorate', 2], ['byzantine', 4, 'quorate', 1], ['primary', 1, 'quorate', 4], ['all', 5, 'at-risk', 0], [{ read: 2, write: 4 }, 4, 'quorate', 1],
+  ['majority', 3, 'quorate', 2], ['byzantine', 4, 'quorate', 1], ['primary', 1, 'quorate', 4], ['all', 5, 'quorate', 0], [{ read: 2, write: 4 }, 4, 'quorate', 1],
 ])('five members that decide by the rule %j need %i', (rule, needed, state, canLose) => {
   const voters = ['n1', 'n2', 'n3', 'n4', 'n5']
   const leader = typeof rule === 'object' ? null : 'n1'
   const group = momentOf(voters.map((id) => answered(id, { voters, rule, leader, role: id === leader ? 'leader' : 'replica' })), FIVE)
   const found = derive(group, NOW)
-  expect([found.margin.needed, found.state, found.margin.canLose, found.issues.map(({ code }) => code)]).toEqual([needed, state, canLose, state === 'quorate' ? [] : ['quorum-at-risk']])
+  expect([found.margin.needed, found.state, found.margin.canLose, found.issues.map(({ code }) => code)]).toEqual([needed, state, canLose, []])
   const down = { ...group, observations: group.observations.map((each) => (each.nodeId === 'n1' ? silent('n1', 'ended') : each)) }
   const stops = typeof rule === 'string' && rule !== 'byzantine'
   expect(derive(down, NOW).state).toBe(stops ? 'no-quorum' : 'at-risk')

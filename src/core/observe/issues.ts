@@ -1,8 +1,10 @@
 /** Conditions that call for attention, each with whose word it rests on, a likely cause and what to do. */
-import type { Reachability } from '../observation'
+import type { Alarm, Reachability } from '../observation'
 import { isUnknown } from '../observation'
 import { accusationsOf, MISBEHAVIOUR } from './accusations'
-import { CONSOLE, lossInWords, sentence } from './sentence'
+import { isCutFromLeader, linkFailed } from './link-issues'
+import { lacksMajority } from './margin'
+import { CONSOLE, listed, lossInWords, sentence } from './sentence'
 import type { Survey, Voice } from './survey'
 import { nameOf } from './survey'
 import { figure } from './topology'
@@ -57,19 +59,6 @@ function dataLost({ survey }: IssueInput): HealthIssue[] {
   }))
 }
 
-function linkFailed({ survey, links }: IssueInput): HealthIssue[] {
-  return links.flatMap((link) => {
-    // A link to a member that is down itself is explained by that.
-    if (link.state !== 'down' || survey.byId.get(link.from)?.answering !== true || survey.byId.get(link.to)?.answering !== true) return []
-    return [{
-      key: `link-failed:${link.from}>${link.to}`, code: 'link-failed' as const, severity: 'warning' as const,
-      clusterId: survey.moment.clusterId, nodeId: link.from, peerId: link.to, by: [link.from, link.to],
-      sentence: sentence('issue.link-failed', { from: nameOf(survey, link.from), to: nameOf(survey, link.to) }),
-      cause: 'cause.network-cut', advice: 'advice.check-network',
-    }]
-  })
-}
-
 function highLatency({ survey, links }: IssueInput): HealthIssue[] {
   const { clusterId } = survey.moment
   const limit = survey.thresholds.highLatencyMs
@@ -84,7 +73,7 @@ function highLatency({ survey, links }: IssueInput): HealthIssue[] {
   }
   const slowLinks = links.flatMap((link): HealthIssue[] => {
     const value = figure(link.rttMs)
-    if (value === null || value <= limit || link.state === 'down') return []
+    if (value === null || value <= limit || link.state === 'down' || survey.byId.get(link.to)?.answering !== true) return []
     return [{
       key: `high-latency:${link.from}>${link.to}`, code: 'high-latency', severity: 'warning', clusterId, nodeId: link.from, peerId: link.to, by: [link.from],
       sentence: sentence('issue.high-latency.link', { from: nameOf(survey, link.from), to: nameOf(survey, link.to), rttMs: Math.round(value), limitMs: limit }),
@@ -95,7 +84,8 @@ function highLatency({ survey, links }: IssueInput): HealthIssue[] {
 }
 
 function lowAvailability({ survey, state, margin }: IssueInput): HealthIssue[] {
-  if (state === 'unknown' || state === 'starting' || margin.voters < 2) return []
+  // At the edge of the quorum and beyond it, other issues say more.
+  if (state !== 'at-risk' || margin.canLose === 0) return []
   const value = margin.answering / margin.voters
   const limit = survey.thresholds.lowAvailabilityShare
   if (value >= limit) return []
@@ -106,12 +96,12 @@ function lowAvailability({ survey, state, margin }: IssueInput): HealthIssue[] {
   }]
 }
 
-function quorumIssues({ survey, state, margin }: IssueInput): HealthIssue[] {
+function quorumIssues({ survey, state, margin, disagreements }: IssueInput): HealthIssue[] {
   const { clusterId } = survey.moment
   const by = survey.voters.filter((voice) => voice.answering).map((voice) => voice.id)
   const measure = { value: margin.agreeing, limit: margin.needed, unit: 'voters' } as const
   const counts = { answering: margin.answering, agreeing: margin.agreeing, voters: margin.voters, needed: margin.needed }
-  if (state === 'no-quorum' && margin.answering < margin.needed) {
+  if (state === 'no-quorum' && lacksMajority(survey)) {
     return [{
       key: 'quorum-lost', code: 'quorum-lost', severity: 'critical', clusterId, by: by.length > 0 ? by : [CONSOLE],
       sentence: sentence('issue.quorum-lost', counts), cause: 'cause.majority-down', advice: 'advice.restore-majority', measure,
@@ -123,8 +113,11 @@ function quorumIssues({ survey, state, margin }: IssueInput): HealthIssue[] {
       sentence: sentence('issue.no-leader', counts), cause: 'cause.election-not-won', advice: 'advice.check-links', measure,
     }]
   }
-  // Two voters, or one, can never lose any: that is how the cluster was built, not what happened to it.
-  if (state !== 'at-risk' || margin.canLose !== 0 || margin.voters < 3) return []
+  if (state !== 'at-risk' || margin.canLose !== 0) return []
+  // A single cause has an issue of its own, which says more.
+  const silent = survey.voters.filter((voice) => !voice.answering && !voice.stale).length
+  const others = survey.partition !== null || margin.faulty > 0 || survey.lost.size > 0 || disagreements.some(({ about }) => about !== 'members')
+  if (silent + Number(others) === 1) return []
   return [{
     key: 'quorum-at-risk', code: 'quorum-at-risk', severity: 'warning', clusterId, by,
     sentence: sentence('issue.quorum-at-risk', counts), cause: 'cause.members-missing', advice: 'advice.restore-members', measure,
@@ -134,13 +127,20 @@ function quorumIssues({ survey, state, margin }: IssueInput): HealthIssue[] {
 const viewsText = (survey: Survey, { views }: Disagreement): string =>
   views.map(({ value, nodeIds }) => `${nodeIds.map((id) => nameOf(survey, id)).join(', ')}: ${value}`).join('; ')
 
-function disagreementIssues({ survey, disagreements }: IssueInput): HealthIssue[] {
+/** A voter that answers and does not follow the leader. */
+const isApart = ({ reign }: Survey, voice: Voice | undefined): boolean => voice?.voter === true && voice.answering && reign?.agreeing.has(voice.id) === false
+
+function disagreementIssues({ survey, state, disagreements }: IssueInput): HealthIssue[] {
   const issueOf = (about: Disagreement['about'], severity: HealthIssue['severity'], cause: string, advice: string): HealthIssue[] => {
     const found = disagreements.find((each) => each.about === about)
     if (found === undefined) return []
+    // Without a leader, or cut off from it, members cannot agree.
+    const stillDiffer = found.views.filter(({ nodeIds }) => nodeIds.some((id) => !isCutFromLeader(survey, id))).length > 1
+    if (severity !== 'critical' && (state === 'no-quorum' || !stillDiffer)) return []
+    const apart = about === 'leader' || about === 'fence' ? { nodeIds: survey.voters.filter((voice) => isApart(survey, voice)).map(({ id }) => id) } : {}
     return [{
       key: `members-disagree:${about}`, code: 'members-disagree', severity, clusterId: survey.moment.clusterId,
-      by: found.views.flatMap(({ nodeIds }) => nodeIds),
+      ...apart, by: found.views.flatMap(({ nodeIds }) => nodeIds),
       sentence: sentence(`issue.members-disagree.${about}`, { views: viewsText(survey, found) }), cause, advice,
     }]
   }
@@ -157,6 +157,7 @@ function replicationLag({ survey, lag }: IssueInput): HealthIssue[] {
   const limit = survey.thresholds.lagEntries
   return lag.flatMap((each): HealthIssue[] => {
     if (isUnknown(each.entries) || each.entries <= BigInt(Math.floor(limit)) || survey.byId.get(each.nodeId)?.answering !== true) return []
+    if (isCutFromLeader(survey, each.nodeId) || isApart(survey, survey.byId.get(each.nodeId))) return []
     const value = Number(each.entries)
     return [{
       key: `replication-lag:${each.nodeId}`, code: 'replication-lag', severity: 'warning', clusterId: survey.moment.clusterId, nodeId: each.nodeId, by: [each.by],
@@ -169,9 +170,25 @@ function replicationLag({ survey, lag }: IssueInput): HealthIssue[] {
 /** Alarms that stop writes or forbid trust in what is read, by the codes that engines give them. */
 const CRITICAL_ALARM = /^(nospace|no-space|corrupt|disk-failed)$/i
 
+/** The whole cluster refuses writes under it, although it has a leader. */
+export const stopsWrites = ({ code }: Alarm): boolean => code === 'NOSPACE' || code === 'CORRUPT'
+
+/** Every member repeats an alarm of the whole cluster: it is one issue. */
+function clusterAlarms({ survey }: IssueInput): HealthIssue[] {
+  const alarmsOf = (voice: Voice): Alarm[] => (voice.answering ? (voice.observation?.alarms ?? []) : []).filter(stopsWrites)
+  return [...new Map(survey.voices.flatMap(alarmsOf).map(({ code, text }) => [code, text]))].map(([alarm, text]) => {
+    const voices = survey.voices.filter((voice) => alarmsOf(voice).some(({ code }) => code === alarm))
+    const by = voices.map(({ id }) => id)
+    return {
+      key: `engine-alarm:${alarm}`, code: 'engine-alarm', severity: 'critical', clusterId: survey.moment.clusterId, nodeIds: by, by,
+      sentence: sentence('issue.cluster-alarm', { name: listed(voices), count: voices.length, alarm, text }), cause: 'cause.engine-says', advice: 'advice.see-engine',
+    }
+  })
+}
+
 function engineAlarms({ survey }: IssueInput): HealthIssue[] {
   return survey.voices.flatMap((voice) =>
-    (voice.answering ? (voice.observation?.alarms ?? []) : []).filter(({ code, about }) => code !== MISBEHAVIOUR || about === undefined).map((alarm) => ({
+    (voice.answering ? (voice.observation?.alarms ?? []) : []).filter((alarm) => !stopsWrites(alarm) && (alarm.code !== MISBEHAVIOUR || alarm.about === undefined)).map((alarm) => ({
       key: `engine-alarm:${voice.id}:${alarm.code}`, code: 'engine-alarm' as const, severity: CRITICAL_ALARM.test(alarm.code) ? ('critical' as const) : ('warning' as const),
       clusterId: survey.moment.clusterId, nodeId: voice.id, by: [voice.id],
       sentence: sentence('issue.engine-alarm', { name: voice.name, alarm: alarm.code, text: alarm.text }),
@@ -195,7 +212,7 @@ function misbehaviour({ survey }: IssueInput): HealthIssue[] {
 }
 
 const OF_GROUPS = [dataLost, quorumIssues, disagreementIssues, replicationLag]
-const ALL = [dataLost, nodeFailed, memberDamaged, quorumIssues, disagreementIssues, linkFailed, lowAvailability, highLatency, replicationLag, misbehaviour, engineAlarms]
+const ALL = [dataLost, nodeFailed, memberDamaged, quorumIssues, disagreementIssues, linkFailed, lowAvailability, highLatency, replicationLag, misbehaviour, clusterAlarms, engineAlarms]
 
 /** Finds the issues of the members and links, of one group, or of both. A cluster that was stopped on purpose has none. */
 export function issuesOf(input: IssueInput, about: 'members' | 'group' | 'both'): HealthIssue[] {

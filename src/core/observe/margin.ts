@@ -1,8 +1,6 @@
-import { isDown } from '../observation'
+import { isDown, isUnknown, type ClusterMoment } from '../observation'
 import { accusationsOf, faultyAtLeast } from './accusations'
-import type { Earlier } from './earlier'
-import { hasBeenLed } from './earlier'
-import { spareAmong, type Survey, type Voice } from './survey'
+import { leads, mainGroup, spareAmong, type Survey, type Voice } from './survey'
 import type { MemberState, QuorumMargin } from './types'
 
 /** It is known not to take part. A member that refused, or whose process is known not to run, is down; a timeout tells so only while others do answer. */
@@ -21,12 +19,24 @@ function isBlindSpot(voice: Voice, othersAnswer: boolean): boolean {
 /** Voters that agree on a leader who does not deny it. */
 const agreeingIn = ({ reign }: Survey): ReadonlySet<string> => (reign === null || reign.denied ? new Set() : reign.agreeing)
 
-export function stateOf(survey: Survey, earlier: Earlier): MemberState {
-  const { voters, needed, rule, quorum } = survey
+export function hasBeenLed(moment: ClusterMoment): boolean {
+  return moment.observations.some((observation) => {
+    const group = mainGroup(observation)
+    if (group === null) return false
+    if (leads(group) || (!isUnknown(group.leaderId) && group.leaderId !== null)) return true
+    return [group.log.last, group.log.committed].some((position) => !isUnknown(position) && position.value > 0n)
+  })
+}
+
+/** Too few voters answer for any election to be won. */
+export const lacksMajority = ({ electorates, voters }: Survey): boolean => spareAmong(electorates, new Set(voters.flatMap(({ id, answering }) => (answering ? [id] : [])))) < 0
+
+export function stateOf(survey: Survey, earlier: { readonly everLed: boolean }): MemberState {
+  const { voters, rule, quorum } = survey
   if (voters.length === 0) return 'unknown'
   if (quorum) {
     const agreeing = agreeingIn(survey)
-    const whole = agreeing.size === voters.length && voters.length > needed
+    const whole = agreeing.size === voters.length
     return whole && faultyAtLeast(accusationsOf(survey), agreeing) === 0 && survey.lost.size === 0 ? 'quorate' : 'at-risk'
   }
   if (voters.every((voice) => !voice.stale && voice.observation?.reachability === 'stopped')) return 'stopped'

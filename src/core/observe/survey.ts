@@ -5,6 +5,7 @@
 import type { ClusterMoment, Fence, GroupObservation, Measured, MemberClaim, NodeObservation, QuorumRule } from '../observation'
 import { isDown, isUnknown, unknown } from '../observation'
 import { ByzantineQuorum } from '../quorum'
+import { areApart, partitionOf, type Partition } from './partition'
 import { quorumSize } from './quorum-rule'
 import { rosterFinder, type Roster } from './roster'
 import type { LostData, Thresholds } from './types'
@@ -66,6 +67,7 @@ export interface Survey {
   readonly mute: ReadonlySet<string>
   /** Members whose word proves that acknowledged data is lost. */
   readonly lost: ReadonlyMap<string, LostData>
+  readonly partition: Partition | null
   readonly reign: Reign | null
   /** A quorum of voters, between two configurations one of each, agrees and the leader does not deny it. */
   readonly quorum: boolean
@@ -223,9 +225,11 @@ export function surveyOf(moment: ClusterMoment, nowMs: number, thresholds: Thres
   const electorates = electoratesOf(voters, rule)
   const needed = Math.max(...electorates.map((each) => each.needed))
   const mute = rule === 'byzantine' ? muteAmong(voters, thresholds.staleAfterMs) : new Set<string>()
-  // One that has committed more than its leader holds cannot follow it, whatever it says.
-  const reign = reignOf(voters.filter(({ id }) => !mute.has(id) && typeof lost.get(id)?.leaderId !== 'string'), byId, rule)
+  const partition = partitionOf(voices.flatMap(({ answering, observation }) => (answering && observation !== null ? [observation] : [])), thresholds.staleAfterMs)
+  const isCutOff = ({ id, group }: Voice): boolean => rule !== 'byzantine' && partition?.isCertain === true && typeof group?.leaderId === 'string' && areApart(partition, id, group.leaderId)
+  // A voter that is cut off from its leader, or has committed more than its leader holds, cannot follow it, whatever it says.
+  const reign = reignOf(voters.filter((voice) => !mute.has(voice.id) && !isCutOff(voice) && typeof lost.get(voice.id)?.leaderId !== 'string'), byId, rule)
   const isLed = reign !== null && !reign.denied && (rule !== 'primary' || reign.agreeing.has(reign.leaderId ?? ''))
   const quorum = isLed && spareAmong(electorates, reign.agreeing) >= 0
-  return { ...asked, voices, byId, voters, rule, needed, electorates, mute, lost, reign, quorum }
+  return { ...asked, voices, byId, voters, rule, needed, electorates, mute, lost, partition, reign, quorum }
 }

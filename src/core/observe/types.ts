@@ -3,8 +3,8 @@ import type { Claim, Fence, Lag, Measured, Position, Reachability, Role } from '
 import type { MetricName } from './metrics'
 
 /**
- * quorate: writes go on and at least one more voter may fail · at-risk: writes go on, one more failure stops them, or a
- * member is missing · no-quorum: writes have stopped · starting: never yet quorate · stopped: stopped on purpose ·
+ * quorate: every voter takes part, as built · at-risk: a quorum holds, but a voter is missing or cannot be
+ * relied on · no-quorum: writes have stopped · starting: never yet quorate · stopped: stopped on purpose ·
  * unknown: too little was heard to say.
  */
 export type MemberState = 'quorate' | 'at-risk' | 'no-quorum' | 'starting' | 'stopped' | 'unknown'
@@ -21,6 +21,8 @@ export type Need = 'needs-you' | 'watch' | 'well'
 export interface Sentence {
   readonly key: string
   readonly parameters: Readonly<Record<string, string | number>>
+  /** Sentences that follow it. Of a cluster: this one says whether writes go on, these say who leads and what is wrong. */
+  readonly rest?: readonly Sentence[]
 }
 
 export interface QuorumMargin {
@@ -133,6 +135,8 @@ export interface HealthIssue {
   readonly clusterId: string
   readonly nodeId?: string
   readonly peerId?: string
+  /** The members that it is about, if they can be several: the ends of a cut link, the side that is cut off. */
+  readonly nodeIds?: readonly string[]
   /** Whose word it rests on. */
   readonly by: readonly string[]
   readonly sentence: Sentence
@@ -188,6 +192,7 @@ export interface ClusterDerivation extends Omit<GroupDerivation, 'groupId' | 'st
   /** As of when: earlier than asked for where the console had not heard that far. */
   readonly atMs: number
   readonly state: ClusterState
+  readonly need: Need
   readonly topology: { readonly nodes: readonly TopologyNode[]; readonly links: readonly TopologyLink[] }
   readonly issues: readonly HealthIssue[]
   /** Each group, worst first. Empty if there is only one. */
@@ -237,7 +242,7 @@ export interface ClusterEvent {
   readonly kind:
     | 'leader-elected' | 'leader-lost' | 'election-started' | 'epoch-changed' | 'role-changed' | 'node-down' | 'node-up'
     | 'member-added' | 'member-removed' | 'link-down' | 'link-up' | 'quorum-lost' | 'quorum-regained' | 'alarm-raised' | 'alarm-cleared'
-    | 'version-changed' | 'disagreement' | 'agreement' | 'misbehaviour' | 'data-lost'
+    | 'no-leader' | 'version-changed' | 'disagreement' | 'agreement' | 'misbehaviour' | 'data-lost'
   readonly severity: Severity
   readonly sentence: Sentence
 }

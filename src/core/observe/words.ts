@@ -8,31 +8,49 @@ import type { Sentence } from './types'
 type Parameters = Sentence['parameters']
 
 export const ENGLISH = {
-  'state.quorate': 'Quorate. {agreeing} of {voters} voters agrees on {leader} in {fenceKey} {fence}. Can lose {canLose} more. | Quorate. {agreeing} of {voters} voters agree on {leader} in {fenceKey} {fence}. Can lose {canLose} more.',
-  'state.leaderless.quorate': 'Quorate. {answering} of {voters} voters answers. Can lose {canLose} more. | Quorate. {answering} of {voters} voters answer. Can lose {canLose} more.',
-  'state.groups.quorate': 'Quorate. Each of {groups} groups can lose {canLose} more.',
-  'state.groups.worst': '{groupKey} Worst group: {group}. Groups in this state: {alike} of {groups}.',
-  'state.places.one': '{stateKey} Losing {places} stops writes.',
-  'state.places.any': '{stateKey} Losing any of these stops writes: {places}.',
-  'state.at-risk.silent': 'At risk. {name} has not answered for {forMs}. {thenKey}',
-  'state.at-risk.silent-unknown': 'At risk. {name} does not answer. {thenKey}',
-  'state.at-risk.unrecorded': 'Possibly at risk. The others have a quorum, but nothing was recorded of {names}.',
-  'state.at-risk.silent-many': 'At risk. {names} do not answer. {thenKey}',
-  'state.at-risk.data-lost.leader': 'At risk. Acknowledged writes are lost, as {names} proves. {thenKey} | At risk. Acknowledged writes are lost, as {names} prove. {thenKey}',
-  'state.at-risk.data-lost.own': 'At risk. {names} has lost data from its disk. {thenKey} | At risk. {names} have lost data from their disks. {thenKey}',
-  'state.at-risk.refill': 'At risk. {names} is refilled and does not vote yet: it waits for {waitsKey}. {thenKey} | At risk. {names} are refilled and do not vote yet: they wait for {waitsKey}. {thenKey}',
-  'state.at-risk.damaged': 'At risk. {names} is damaged and takes no part. {thenKey} | At risk. {names} are damaged and take no part. {thenKey}',
-  'state.at-risk.disagrees': 'At risk. {names} does not follow {leader} in {fenceKey} {fence}. {thenKey} | At risk. {names} do not follow {leader} in {fenceKey} {fence}. {thenKey}',
-  'state.at-risk.mute': 'At risk. {names} says nothing to the others. {thenKey} | At risk. {names} say nothing to the others. {thenKey}',
-  'state.at-risk.overrun': 'Do not trust this cluster. {names} have broken the protocol, according to other members, and the group tolerates only {most}.',
-  'state.at-risk.misbehaves': 'At risk. {names} has broken the protocol, according to other members. {thenKey} | At risk. {names} have broken the protocol, according to other members. {thenKey}',
-  'state.at-risk.single': 'At risk. {leader}, the only voter, leads in {fenceKey} {fence}. Losing it stops writes.',
-  'state.at-risk.small': 'At risk. {agreeing} of {voters} voters agree on {leader} in {fenceKey} {fence}. Losing one stops writes.',
-  'state.leaderless.at-risk': 'At risk. {answering} of {voters} voters answers, and {needed} are needed. Losing one more stops writes. | At risk. {answering} of {voters} voters answer, and {needed} are needed. Losing one more stops writes.',
-  'state.no-quorum': 'No quorum. {answering} of {voters} voters answers; writes have stopped for {forMs}. | No quorum. {answering} of {voters} voters answer; writes have stopped for {forMs}.',
-  'state.no-quorum-yet': 'No quorum. {answering} of {voters} voters answers; writes have stopped. | No quorum. {answering} of {voters} voters answer; writes have stopped.',
-  'state.no-leader': 'No quorum. {answering} of {voters} voters answers but no majority agrees on a leader; writes have stopped for {forMs}. | No quorum. {answering} of {voters} voters answer but no majority agrees on a leader; writes have stopped for {forMs}.',
-  'state.no-leader-yet': 'No quorum. {answering} of {voters} voters answers but no majority agrees on a leader; writes have stopped. | No quorum. {answering} of {voters} voters answer but no majority agrees on a leader; writes have stopped.',
+  'writes.go-on': 'Writes go on.',
+  'writes.stopped': 'Writes have stopped.',
+  'writes.stopped-for': 'Writes have stopped for {forMs}.',
+  'writes.alarm.nospace': 'The database is full (alarm {alarm}).',
+  'writes.alarm.corrupt': 'The data of the members differs (alarm {alarm}).',
+  'leads.since': '{leader} leads since {sinceAtMs} ({fenceKey} {fence}).',
+  'leads.for': '{leader} leads for {forMs} ({fenceKey} {fence}).',
+  'leads.now': '{leader} leads ({fenceKey} {fence}).',
+  'leads.named': 'The others still name {leader} as leader ({fenceKey} {fence}).',
+  'leads.unfenced': '{leader} leads.',
+  'leads.nobody': 'No leader is needed.',
+  'leads.too-few': '{answering} of {voters} voters answers. | {answering} of {voters} voters answer.',
+  'leads.undecided': 'No leader, though {answering} of {voters} voters answers. | No leader, though {answering} of {voters} voters answer.',
+  'margin.whole': '{agreeing} of {voters} voters agree; can lose {canLose}.',
+  'margin.small': '{agreeing} of {voters} voters agree; none to spare, as built.',
+  'margin.single': 'One voter, as built.',
+  'margin.more': '{troubleKey}; can lose {canLose} more.',
+  'margin.none': '{troubleKey}; losing one more stops writes.',
+  'margin.lost': '{troubleKey}.',
+  'margin.unrecorded': 'Nothing was recorded of {names}.',
+  'margin.places.one': 'Losing {places} stops writes.',
+  'margin.places.any': 'Losing any of these stops writes: {places}.',
+  'trouble.lasting': '{whoKey} for {forMs}',
+  'trouble.refused': '{names} refuses connections | {names} refuse connections',
+  'trouble.timeout': '{names} is silent | {names} are silent',
+  'trouble.auth-failed': '{names} rejects the credentials | {names} reject the credentials',
+  'trouble.tunnel-down': 'The tunnel to {names} is down',
+  'trouble.stopped': '{names} is stopped | {names} are stopped',
+  'trouble.ended': '{names} is down | {names} are down',
+  'trouble.damaged': '{names} is damaged and takes no part | {names} are damaged and take no part',
+  'trouble.unknown': '{names} does not answer | {names} do not answer',
+  'trouble.host': 'Host {place} ({names}) is silent',
+  'trouble.domain': 'Zone {place} ({names}) is silent',
+  'trouble.cut-off': '{names} is cut off from the others | {names} are cut off from the others',
+  'trouble.data-lost.leader': 'Acknowledged writes are lost, as {names} proves | Acknowledged writes are lost, as {names} prove',
+  'trouble.data-lost.own': '{names} has lost data from its disk | {names} have lost data from their disks',
+  'trouble.refill': '{names} is refilled and does not vote yet: it waits for {waitsKey} | {names} are refilled and do not vote yet: they wait for {waitsKey}',
+  'trouble.disagrees': '{names} does not follow | {names} do not follow',
+  'trouble.mute': '{names} says nothing to the others | {names} say nothing to the others',
+  'trouble.misbehaves': '{names} has broken the protocol, according to other members | {names} have broken the protocol, according to other members',
+  'state.groups.quorate': 'Each of {groups} groups can lose {canLose}.',
+  'state.groups.worst': 'Worst group: {group}. Groups in this state: {alike} of {groups}.',
+  'state.overrun': 'Do not trust this cluster. {names} have broken the protocol, according to other members, and the group tolerates only {most}.',
   'state.starting': 'Starting. {answering} of {voters} voters answers; no leader has been elected yet. | Starting. {answering} of {voters} voters answer; no leader has been elected yet.',
   'state.stopped': 'Stopped. Its only voter was stopped. | Stopped. All {voters} voters were stopped.',
   'state.unknown.never': 'Unknown. Nothing has been heard yet.',
@@ -47,8 +65,6 @@ export const ENGLISH = {
   'refill.others': 'the others to say where they are',
   'refill.view': 'a later view',
   'refill.checkpoint': 'the next checkpoint',
-  'margin.none': 'Losing one more stops writes.',
-  'margin.more': 'Can lose {canLose} more.',
   'last.quorate': 'quorate',
   'last.at-risk': 'at risk',
   'last.no-quorum': 'without a quorum',
@@ -91,6 +107,10 @@ export const ENGLISH = {
   'issue.data-lost.leader': 'Acknowledged writes are lost. {name} has {had} entries committed, and {leader}, a later leader, has only {has}.',
   'issue.data-lost.own': '{name} has lost data: it had {had} committed entries on its disk, and has only {has} now.',
   'issue.member-damaged': 'The data of {name} is damaged. It does not vote until it is refilled.',
+  'issue.cluster-alarm': '{name} raises the alarm {alarm}: {text} | {name} raise the alarm {alarm}: {text}',
+  'issue.partition': '{names} is cut off from {others}. | {names} are cut off from {others}.',
+  'issue.partitions': 'The network is split into {sides} sides: {names} are cut off from {others}.',
+  'issue.link-cut': '{from} and {to} do not hear each other.',
   'issue.link-failed': '{to} hears nothing from {from}.',
   'issue.high-latency.node': '{name} takes {rttMs} to answer; the limit is {limitMs}.',
   'issue.high-latency.link': 'The round trip from {from} to {to} takes {rttMs}; the limit is {limitMs}.',
@@ -134,6 +154,7 @@ export const ENGLISH = {
   'cause.damaged': 'Its disk lost or changed what was written, or files in its data folder were changed, removed or replaced.',
   'cause.data-lost': 'A disk lost what was written to it, or an old or shortened data folder was put in the place of the right one.',
   'cause.not-told': 'The cause is not known.',
+  'cause.network-cut-both': 'The network between them drops packets in both directions.',
   'cause.network-cut': 'The network between the two drops packets in this direction.',
   'cause.overload-or-distance': 'The host is overloaded, its disk is slow, or the path is long or congested.',
   'cause.several-down': 'Members are down, or cannot be reached from here.',
@@ -188,7 +209,8 @@ export const ENGLISH = {
   'event.link-down': 'The link from {from} to {to} is down.',
   'event.link-up': 'The link from {from} to {to} is up again.',
   'event.link-made': 'The link from {from} to {to} is up.',
-  'event.quorum-lost': 'Quorum lost: {agreeing} of {voters} voters agree.',
+  'event.no-leader': 'There was no leader for {forMs}.',
+  'event.quorum-lost': 'Quorum lost: {answering} of {voters} voters answers. | Quorum lost: {answering} of {voters} voters answer.',
   'event.quorum-regained': 'Quorum regained: {agreeing} of {voters} voters agree.',
   'event.alarm-raised': '{name} raised the alarm {alarm}.',
   'event.misbehaviour': '{name} says that {accused} broke the protocol. {text}',
@@ -215,6 +237,9 @@ export function durationInWords(ms: number): string {
   return `${Math.floor(ms / 86_400_000)} d`
 }
 
+/** "11:36:48", in the time zone of the reader. */
+export const timeInWords = (atMs: number): string => new Date(atMs).toTimeString().slice(0, 8)
+
 /** The first of these that a sentence has decides between singular and plural. */
 const COUNTED = ['count', 'answering', 'agreeing', 'voters'] as const
 
@@ -226,7 +251,8 @@ const hasWords = (key: string): key is SentenceKey => Object.hasOwn(ENGLISH, key
  * The sentence in English. `further` holds templates of sentences that are not of this folder. A key that nobody knows comes
  * back as it is, with its parameters, rather than as nothing.
  */
-export function say({ key, parameters }: Sentence, further: Readonly<Record<string, string>> = {}): string {
+export function say({ key, parameters, rest }: Sentence, further: Readonly<Record<string, string>> = {}): string {
+  if (rest !== undefined) return [{ key, parameters }, ...rest].map((each) => say(each, further)).join(' ')
   const words: string | undefined = hasWords(key) ? ENGLISH[key] : Object.hasOwn(further, key) ? further[key] : undefined
   if (words === undefined) {
     const told = Object.entries(parameters).map(([name, value]) => `${name}: ${value}`)
@@ -239,6 +265,7 @@ export function say({ key, parameters }: Sentence, further: Readonly<Record<stri
       const value = parameters[name]
       if (value === undefined) return ''
       if (name.endsWith('Key') && typeof value === 'string') return say({ key: value, parameters }, further)
+      if (name.endsWith('AtMs') && typeof value === 'number') return timeInWords(value)
       return name.endsWith('Ms') && typeof value === 'number' ? durationInWords(value) : String(value)
     })
     .replaceAll(/ +(?=[ .;,])/g, '')

@@ -9,8 +9,11 @@ export type ClusterTab = 'Topology' | 'Consensus' | 'Replication' | 'Alerts' | '
 /** The state of the open cluster, in words. */
 export const sentence = (page: Page): Locator => page.locator('header p[role="status"] > span').last()
 
-/** What it says of a cluster of three that is well. */
-export const QUORATE = /^Quorate\. 3 of 3 voters agree on n\d in term \d+\. Can lose 1 more\.$/
+/** What it says while every voter takes part. A busy machine may add that a disk is slow. */
+export const allAgree = (voters: number, fence = '\\w+'): RegExp => new RegExp(`^Writes go on\\. n\\d leads (since \\S+ )?\\(${fence} \\S+\\)\\. .*${voters} of ${voters} voters agree; can lose \\d\\.`)
+export const QUORATE = allAgree(3)
+export const AT_RISK = /^Writes go on\. .*; (losing one more stops writes|can lose \d more)\./
+export const WRITES_STOPPED = /^Writes have stopped/
 
 /** Runs every rule of axe in the page itself, which has no frames. Only violations are described: describing what passed takes most of the time. */
 export const accessibilityOf = (page: Page) => new AxeBuilder({ page }).setLegacyMode().options({ resultTypes: ['violations'] }).analyze()
@@ -50,7 +53,7 @@ export async function chooseTheme(page: Page, theme: keyof typeof THEME_PLACES):
 
 export async function startLocalCluster(page: Page): Promise<void> {
   await page.getByRole('button', { name: 'Start a local 3-node cluster' }).click()
-  await expect(sentence(page)).toContainText('Quorate', { timeout: 30_000 })
+  await expect(sentence(page)).toHaveText(QUORATE, { timeout: 30_000 })
 }
 
 export async function openCluster(page: Page, name: string): Promise<void> {
@@ -63,9 +66,9 @@ export async function goTo(page: Page, tab: ClusterTab): Promise<void> {
 
 /** As the state sentence names it; empty while it names none. */
 export async function leaderOf(page: Page): Promise<string> {
-  return /(?:agree on|on|follow) (n\d)/.exec(await sentence(page).innerText())?.[1] ?? ''
+  return /(n\d) leads/.exec(await sentence(page).innerText())?.[1] ?? ''
 }
 
 export async function termOf(page: Page): Promise<number> {
-  return Number(/in term (\d+)/.exec(await sentence(page).innerText())?.[1] ?? Number.NaN)
+  return Number(/\(term (\d+)/.exec(await sentence(page).innerText())?.[1] ?? Number.NaN)
 }

@@ -106,7 +106,7 @@ describe.skipIf(!mayHaveHosts())('the system\'s ssh', () => {
     const serve = await startServe(['--data', data])
     const client = clientOf(serve.url)
     const [info] = value(await client.call('clusters.list', {}))
-    await untilState(client, info?.id ?? '', 'at-risk')
+    await untilState(client, info?.id ?? '', 'quorate')
     expect(running(config)).not.toEqual([])
     serve.process.kill('SIGKILL')
     await serve.exit

@@ -71,7 +71,7 @@ export async function createCluster(
   client: ConsoleClient, nodes: 1 | 3 | 4 | 5 | 7, name = `Cluster of ${nodes}`, protocol: ProtocolName = 'raft',
 ): Promise<ClusterInfo & { readonly leader: string }> {
   const info = value(await client.call('sandbox.create', { name, nodes, protocol }))
-  return { ...info, leader: leaderOf(await untilState(client, info.id, nodes === 1 ? 'at-risk' : 'quorate')) }
+  return { ...info, leader: leaderOf(await untilState(client, info.id, 'quorate')) }
 }
 
 /** The newest first. */

@@ -54,7 +54,7 @@ describe('the window', () => {
     await wrapper.find('form').trigger('submit')
     await pass(4_000)
     expect(router.currentRoute.value.name).toBe('topology')
-    expect(wrapper.find('header .state').text()).toMatch(/^Quorate\. 3 of 3 voters agree on n\d in term 1\. Can lose 1 more\.$/)
+    expect(wrapper.find('header .state').text()).toMatch(/Writes go on\. n\d leads .*\(term 1\)\. 3 of 3 voters agree; can lose 1\.$/)
     expect(document.title).toBe('Local cluster: Quorate · Quorate')
   }, 30_000)
 

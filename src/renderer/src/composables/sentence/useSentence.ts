@@ -11,10 +11,10 @@ const SHORT_MS = 1_000
 const without = (parameters: Sentence['parameters'], key: string): Sentence['parameters'] => Object.fromEntries(Object.entries(parameters).filter(([name]) => name !== key))
 
 /**
- * Tells a sentence in the user's language. A parameter whose name ends in `Key` is itself a sentence; one that ends in `Ms`
- * is a length of time.
+ * Tells a sentence in the user's language. A parameter whose name ends in `Key` is itself a sentence; one that ends in `AtMs`
+ * is a time of day, which `clock` writes if time is virtual; any other that ends in `Ms` is a length of time.
  */
-export function useSentence(): (sentence: Sentence) => string {
+export function useSentence(clock?: (atMs: number) => string): (sentence: Sentence) => string {
   const i18n = useI18n({ useScope: 'global' })
   const format = useFormat()
   const tell = (key: string, parameters: Sentence['parameters']): string => {
@@ -23,10 +23,11 @@ export function useSentence(): (sentence: Sentence) => string {
     const values: Record<string, string> = {}
     for (const [name, value] of Object.entries(parameters)) {
       if (name.endsWith('Key') && typeof value === 'string') values[name] = tell(value, without(parameters, name))
+      else if (name.endsWith('AtMs') && typeof value === 'number') values[name] = (clock ?? format.value.clock)(value)
       else if (name.endsWith('Ms') && typeof value === 'number') values[name] = value < SHORT_MS ? format.value.milliseconds(value) : format.value.duration(value)
       else values[name] = typeof value === 'number' ? format.value.number(value, Number.isInteger(value) ? 0 : 1) : value
     }
     return i18n.t(path, values, counted(parameters) ?? 2)
   }
-  return ({ key, parameters }) => tell(key, parameters)
+  return (first) => [first, ...(first.rest ?? [])].map(({ key, parameters }) => tell(key, parameters)).join(' ').replaceAll('。 ', '。')
 }

@@ -1,0 +1,161 @@
+/** One sentence, three answers: whether writes go on, who leads, and what is wrong. */
+import { isUnknown } from '../observation'
+import { accusationsOf } from './accusations'
+import type { Earlier } from './earlier'
+import { stopsWrites } from './issues'
+import { cutOff } from './link-issues'
+import { lacksMajority } from './margin'
+import { fenceParameters, listed, sentence } from './sentence'
+import { beginningsOf, reignKey, type Beginnings } from './since'
+import { nameOf, type Survey, type Voice } from './survey'
+import type { GroupDerivation, HealthIssue, IssueCode, MemberState, Need, QuorumMargin, Sentence } from './types'
+
+/** After this long a time of day no longer tells which day is meant. */
+const TIME_OF_DAY_MS_MAX = 12 * 3_600_000
+/** One slow answer raises these issues, so they count only after `STRAINED_MS_MIN`. */
+const FLEETING: readonly IssueCode[] = ['high-latency', 'replication-lag']
+const STRAINED_MS_MIN = 5_000
+/** Critical issues that `troubleOf` has shorter words for. */
+const TOLD_AS_TROUBLE: readonly IssueCode[] = ['data-lost', 'member-damaged', 'misbehaviour']
+
+export interface Findings {
+  readonly survey: Survey
+  readonly state: MemberState
+  readonly margin: QuorumMargin
+  readonly earlier: Earlier
+  readonly issues: readonly HealthIssue[]
+}
+
+const inOrder = (first: Sentence, ...rest: readonly Sentence[]): Sentence => ({ ...first, rest: [...(first.rest ?? []), ...rest] })
+const about = (key: string, voices: readonly Pick<Voice, 'name'>[], more: Sentence['parameters'] = {}): Sentence => sentence(key, { names: listed(voices), count: voices.length, ...more })
+const silentIn = ({ voters }: Survey): Voice[] => voters.filter((voice) => !voice.answering)
+
+function worstIssue({ survey, earlier, issues }: Findings): HealthIssue | undefined {
+  const lasts = survey.nowMs - (earlier.strainedSinceMs ?? survey.nowMs) >= STRAINED_MS_MIN
+  return issues.find(({ severity }) => severity === 'critical') ?? issues.find(({ code }) => !FLEETING.includes(code)) ?? (lasts ? issues[0] : undefined)
+}
+
+/** A console that listens writes down a silence again and again. */
+function isUnrecorded(survey: Survey): boolean {
+  const silent = silentIn(survey)
+  return silent.length > 0 && silent.every(({ observation, stale }) => observation?.reachability === 'unknown' && stale)
+}
+
+export function needOf(findings: Findings): Need {
+  const { survey, state, margin } = findings
+  const issue = worstIssue(findings)
+  if (state === 'no-quorum' || issue?.severity === 'critical' || (state === 'at-risk' && margin.canLose === 0 && !isUnrecorded(survey))) return 'needs-you'
+  return state === 'stopped' || (state === 'quorate' && issue === undefined) ? 'well' : 'watch'
+}
+
+function whoLeads(survey: Survey, { reigns }: Beginnings): Sentence {
+  const { reign, nowMs } = survey
+  if (reign === null || reign.leaderId === null) return sentence('leads.nobody')
+  const words = { leader: nameOf(survey, reign.leaderId), ...fenceParameters(reign.fence) }
+  if (isUnknown(reign.fence)) return sentence('leads.unfenced', words)
+  if (survey.byId.get(reign.leaderId)?.voter === true && !reign.agreeing.has(reign.leaderId)) return sentence('leads.named', words)
+  const sinceAtMs = reigns.get(reignKey(reign.leaderId, reign.fence)) ?? null
+  if (sinceAtMs === null) return sentence('leads.now', words)
+  return nowMs - sinceAtMs <= TIME_OF_DAY_MS_MAX ? sentence('leads.since', { ...words, sinceAtMs }) : sentence('leads.for', { ...words, forMs: nowMs - sinceAtMs })
+}
+
+/** Names the host or zone, if all of its voters are silent and no others. */
+function whoIsSilent(survey: Survey, silent: readonly Voice[]): Sentence {
+  const reasons = new Set(silent.map(({ stale, observation }) => (stale || observation === null ? 'unknown' : observation.reachability)))
+  const [reason] = reasons.size === 1 ? reasons : ['unknown']
+  for (const kind of silent.length > 1 && reason !== 'stopped' && reason !== 'damaged' ? (['host', 'domain'] as const) : []) {
+    const place = silent[0]?.[kind]
+    if (place !== undefined && survey.voters.every((voice) => voice.answering !== (voice[kind] === place))) return about(`trouble.${kind}`, silent, { place })
+  }
+  return about(`trouble.${reason}`, silent)
+}
+
+function silence({ survey, earlier }: Findings): Sentence {
+  const silent = silentIn(survey)
+  const who = whoIsSilent(survey, silent)
+  const forMs = survey.nowMs - Math.max(...silent.map(({ id }) => earlier.answeredAtMs.get(id) ?? Number.POSITIVE_INFINITY))
+  return forMs < 0 || who.key === 'trouble.damaged' ? who : sentence('trouble.lasting', { ...who.parameters, whoKey: who.key, forMs })
+}
+
+const accusedIn = (survey: Survey): Pick<Voice, 'name'>[] => [...new Set(accusationsOf(survey).map((each) => each.about))].map((id) => ({ name: nameOf(survey, id) }))
+
+/** Why voters cannot be counted on, as a clause; null if no voter stands out. */
+function troubleOf(findings: Findings): Sentence | null {
+  const { survey, margin } = findings
+  const proofs = survey.voices.filter(({ id }) => survey.lost.has(id))
+  if (proofs.length > 0) return about(`trouble.data-lost.${proofs.some(({ id }) => typeof survey.lost.get(id)?.leaderId === 'string') ? 'leader' : 'own'}`, proofs)
+  if (margin.answering < margin.voters) return silence(findings)
+  const beyond = cutOff(survey)
+  if (beyond.length > 0) return about('trouble.cut-off', beyond)
+  if (!survey.quorum) return null
+  const apart = survey.voters.filter(({ id }) => survey.reign?.agreeing.has(id) !== true)
+  if (apart.length === 0) return margin.faulty > 0 ? about('trouble.misbehaves', accusedIn(survey)) : null
+  if (apart.every(({ id }) => survey.mute.has(id))) return about('trouble.mute', apart)
+  const refill = apart[0]?.group?.refill
+  return refill !== undefined && apart.every(({ group }) => group?.refill !== undefined) ? about('trouble.refill', apart, { waitsKey: `refill.${refill}` }) : about('trouble.disagrees', apart)
+}
+
+function whatIsWrong(findings: Findings): Sentence[] {
+  const { survey, margin: { voters, agreeing, critical } } = findings
+  const canLose = findings.margin.canLose ?? 0
+  if (isUnrecorded(survey)) return [about('margin.unrecorded', silentIn(survey))]
+  const trouble = findings.state === 'at-risk' ? troubleOf(findings) : null
+  const issue = worstIssue(findings)
+  const isNews = issue !== undefined && (trouble === null || (issue.severity === 'critical' && !TOLD_AS_TROUBLE.includes(issue.code)))
+  return [
+    ...(isNews ? [issue.sentence] : []),
+    trouble === null
+      ? sentence(canLose > 0 ? 'margin.whole' : voters === 1 ? 'margin.single' : 'margin.small', { agreeing, voters, canLose })
+      : sentence(canLose > 0 ? 'margin.more' : 'margin.none', { ...trouble.parameters, troubleKey: trouble.key, canLose }),
+    // Voters that share a host or a zone are lost together, which their number does not tell.
+    ...(canLose > 0 && critical.length > 0 ? [sentence(`margin.places.${critical.length === 1 ? 'one' : 'any'}`, { places: critical.join(', ') })] : []),
+  ]
+}
+
+function withQuorum(findings: Findings, beginnings: Beginnings): Sentence {
+  const { survey, margin } = findings
+  const most = margin.voters - margin.needed
+  if (margin.faulty > most) return about('state.overrun', accusedIn(survey), { most })
+  const leads = whoLeads(survey, beginnings)
+  const alarm = survey.voices.flatMap(({ answering, observation }) => (answering ? (observation?.alarms ?? []) : [])).find(stopsWrites)
+  if (alarm !== undefined) return inOrder(sentence('writes.stopped'), leads, sentence(`writes.alarm.${alarm.code.toLowerCase()}`, { alarm: alarm.code }))
+  return inOrder(sentence('writes.go-on'), leads, ...whatIsWrong(findings))
+}
+
+function withoutQuorum(findings: Findings, { outage }: Beginnings): Sentence {
+  const { survey, margin: { answering, voters } } = findings
+  const forMs = survey.nowMs - (outage?.sinceMs ?? survey.nowMs)
+  const trouble = troubleOf(findings)
+  return inOrder(
+    forMs > 0 ? sentence('writes.stopped-for', { forMs }) : sentence('writes.stopped'),
+    sentence(lacksMajority(survey) ? 'leads.too-few' : 'leads.undecided', { answering, voters }),
+    ...(trouble === null ? [] : [sentence('margin.lost', { ...trouble.parameters, troubleKey: trouble.key })]),
+  )
+}
+
+function notKnown(survey: Survey, margin: QuorumMargin, earlier: Earlier): Sentence {
+  if (margin.answering > 0) return sentence('state.unknown.partly', { answering: margin.answering, voters: margin.voters })
+  const answers = [...earlier.answeredAtMs.values()]
+  for (const { observation } of survey.voices) if (observation?.reachability === 'ok') answers.push(observation.atMs)
+  if (answers.length === 0) {
+    return sentence(survey.voices.some((voice) => !voice.stale) ? 'state.unknown.no-answer' : 'state.unknown.never', {})
+  }
+  const forMs = Math.max(0, survey.nowMs - Math.max(...answers))
+  if (earlier.lastSeen === null) return sentence('state.unknown.silent', { forMs })
+  return sentence('state.unknown.last-seen', { forMs, lastKey: `last.${earlier.lastSeen}` })
+}
+
+export function sentenceOf(findings: Findings): Sentence {
+  const { survey, state, margin, earlier } = findings
+  if (state === 'starting') return sentence('state.starting', { answering: margin.answering, voters: margin.voters })
+  if (state === 'stopped') return sentence('state.stopped', { voters: margin.voters })
+  if (state === 'unknown') return notKnown(survey, margin, earlier)
+  return (state === 'no-quorum' ? withoutQuorum : withQuorum)(findings, beginningsOf(survey, state, earlier))
+}
+
+/** The worst group speaks, and how many are like it. `groups` holds at least two, worst first. */
+export function sentenceOfAll(worst: Findings, groups: readonly Pick<GroupDerivation, 'groupId' | 'state'>[]): Sentence {
+  if (worst.state === 'quorate' && needOf(worst) === 'well') return inOrder(sentence('writes.go-on'), sentence('state.groups.quorate', { groups: groups.length, canLose: worst.margin.canLose ?? 0 }))
+  const alike = groups.filter(({ state }) => state === worst.state).length
+  return inOrder(sentenceOf(worst), sentence('state.groups.worst', { group: groups[0]?.groupId ?? '', alike, groups: groups.length }))
+}

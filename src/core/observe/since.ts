@@ -1,0 +1,35 @@
+/** When things began. A beginning is known only if the console also saw the moment before it. */
+import { isUnknown, type Fence, type Measured } from '../observation'
+import { lacksMajority } from './margin'
+import { fenceText, type Survey } from './survey'
+import type { MemberState } from './types'
+
+/** Reigns that are remembered while too few members answer to tell whether they are over. */
+const REIGNS_MAX = 16
+
+export interface Beginnings {
+  /** The last moment in which so many voters were seen that no leader could have gone unnoticed; null if there was none. */
+  readonly watchedAtMs: number | null
+  /** By `reignKey`: when it was first named; null if it began unseen. */
+  readonly reigns: ReadonlyMap<string, number | null>
+  /** The time without a quorum that lasts now; null if a quorum holds, or nothing is known. */
+  readonly outage: { readonly sinceMs: number | null; readonly lackedMajority: boolean } | null
+}
+
+export const reignKey = (leaderId: string, fence: Measured<Fence>): string => `${isUnknown(fence) ? '' : fenceText(fence)} ${leaderId}`
+
+export function beginningsOf(survey: Survey, state: MemberState, earlier: Beginnings & { readonly quorumAtMs: number | null }): Beginnings {
+  const { nowMs, voters, needed, thresholds } = survey
+  const nowIfSeen = (beforeMs: number | null): number | null => (beforeMs !== null && nowMs - beforeMs <= thresholds.staleAfterMs ? nowMs : null)
+  const seen = voters.filter(({ group, stale, observation }) => group !== null || (!stale && (observation?.reachability === 'stopped' || observation?.reachability === 'ended')))
+  const isWatched = seen.length > 0 && seen.length > voters.length - needed
+  const reigns = new Map(isWatched ? [] : [...earlier.reigns].slice(-REIGNS_MAX))
+  for (const { group } of voters) {
+    if (typeof group?.leaderId !== 'string') continue
+    const key = reignKey(group.leaderId, group.fence)
+    const known = earlier.reigns.get(key)
+    reigns.set(key, known === undefined ? nowIfSeen(earlier.watchedAtMs) : known)
+  }
+  const { sinceMs, lackedMajority } = earlier.outage ?? { sinceMs: nowIfSeen(earlier.quorumAtMs), lackedMajority: false }
+  return { reigns, watchedAtMs: isWatched ? nowMs : earlier.watchedAtMs, outage: state === 'no-quorum' ? { sinceMs, lackedMajority: lackedMajority || lacksMajority(survey) } : null }
+}
