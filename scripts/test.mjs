@@ -1,5 +1,6 @@
 // npm test: sets up what is missing, then every check there is. Its last line says how many passed, failed and were skipped.
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
+import path from 'node:path'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep, warn } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'
@@ -16,21 +17,27 @@ const CAMPAIGN = { firstSeed: 1_000_000, seeds: { raft: 250, paxos: 150, pbft: 5
 /** Real clusters get the processor first, then unit tests, some of which have deadlines, then what only computes. */
 const NICE = { unit: 10, computing: 19 }
 
+const FAILURE_CHARACTERS_MAX = 1_200
+
 /** One program whose exit code is the result. */
 async function check(name, command, args) {
   const startedAt = Date.now()
   const { code, text } = await run(command, args, { cwd: inRoot(), nice: NICE.computing })
   if (code !== 0) console.log(text.trimEnd())
   say.done(`${code === 0 ? 'passed' : 'FAILED'}: ${name} (${seconds(startedAt)})`)
-  return code === 0 ? { passed: 1, failed: 0, skipped: 0 } : { passed: 0, failed: 1, skipped: 0 }
+  return code === 0 ? { passed: 1, failed: 0, skipped: 0 } : { passed: 0, failed: 1, skipped: 0, failures: [`${name}\n${text}`] }
 }
 
 /** Vitest's own numbers. Files that could not even be loaded are failures too. */
 function vitestCounts(report, exitCode) {
   if (!existsSync(report)) return { passed: 0, failed: 1, skipped: 0 }
-  const { numPassedTests, numFailedTests, numPendingTests, numTodoTests } = JSON.parse(readFileSync(report, 'utf8'))
+  const { numPassedTests, numFailedTests, numPendingTests, numTodoTests, testResults } = JSON.parse(readFileSync(report, 'utf8'))
   const failed = numFailedTests === 0 && exitCode !== 0 ? 1 : numFailedTests
-  return { passed: numPassedTests, failed, skipped: numPendingTests + numTodoTests }
+  const failures = testResults.filter(({ status }) => status === 'failed').flatMap(({ name, message, assertionResults }) => [
+    `${path.relative(inRoot(), name)} ${message}`,
+    ...assertionResults.filter(({ status }) => status === 'failed').map(({ fullName, failureMessages }) => `${fullName}\n${failureMessages.join('\n')}`),
+  ])
+  return { passed: numPassedTests, failed, skipped: numPendingTests + numTodoTests, failures }
 }
 
 /** With `nice`, what it prints is shown in the end, and only if something failed. */
@@ -85,6 +92,8 @@ async function runAll() {
 
 function summarise(parts) {
   const sum = { passed: 0, failed: 0, skipped: 0 }
+  // Whoever sees only the end of the output still learns what failed.
+  for (const text of parts.flatMap(({ failures = [] }) => failures)) console.log(`\nFAILED: ${text.slice(0, FAILURE_CHARACTERS_MAX)}`)
   console.log('\n=== Summary')
   for (const title of new Set(parts.map((each) => each.title))) {
     const mine = parts.filter((each) => each.title === title)
