@@ -30,6 +30,7 @@ export default defineConfig({
       { extends: true, plugins: [bundledTests()], test: { name: 'simulation', environment: 'node', include: ['test/simulation/**/*.test.ts'], testTimeout: 600_000 } },
       { extends: true, test: { name: 'architecture', environment: 'node', include: ['test/architecture/**/*.test.ts'] } },
       { extends: true, test: { name: 'together', ...PATIENT, include: ['test/integration/**/*.test.ts'], exclude: ALONE, maxWorkers: 3, sequence: { groupOrder: 1 } } },
+      { extends: true, test: { name: 'nightly', ...PATIENT, include: ['test/nightly/*.test.ts'], maxWorkers: 1, sequence: { groupOrder: 3 } } },
       // Real clusters share two cores with what they are asked.
       { extends: true, test: { name: 'integration', ...PATIENT, include: ALONE, maxWorkers: 1, sequence: { groupOrder: 2 } } },
     ],

@@ -25,6 +25,10 @@ export const loadSampleSchema = v.object({
   unknownOutcomes: number,
   /** Answers of members that enough others contradicted: lies, where members may lie. */
   outvoted: number,
+  /** Operations that took, or are taking, much longer than usual; each is counted once. */
+  waited: number, writesWaited: number,
+  /** Writes that ended with an error or without an answer. */
+  writesFailed: number,
   p50Ms: latency, p90Ms: latency, p99Ms: latency, maxMs: latency,
 })
 export type LoadSample = Readonly<v.InferOutput<typeof loadSampleSchema>>

@@ -40,7 +40,7 @@ describe.skipIf(!etcdInstalled())('an attached etcd', () => {
       value(await client.call('health.list',
         { clusterId, resolvedSinceMs: null, limit: 100 })).find((each) => each.code === 'node-failed' && each.phase === 'firing'))
     expect(alert).toMatchObject({ nodeId: leader, clusterId })
-    expect(notified.some((each) => each.clusterId === clusterId)).toBe(true)
+    await expect.poll(() => notified).toMatchObject([{ clusterId, body: expect.stringContaining(`${name} began to refuse connections.`) as string }])
     const kinds = (await eventsOf(client, { clusterId })).map((event) => event.kind)
     for (const kind of ['node-down', 'leader-elected', 'epoch-changed']) expect(kinds).toContain(kind)
     etcd.restart(name)

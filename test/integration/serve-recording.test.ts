@@ -20,7 +20,7 @@ describe('what the console records', () => {
     client.open('health.watch', {}, (each) => void (alerts = each))
     value(await client.call('sandbox.node', { clusterId, nodeId: leader, action: 'kill' }))
     const fired = await until('an alert about the dead node', 15_000, () => alerts.find((each) => each.code === 'node-failed' && each.phase === 'firing' && each.clusterId === clusterId && each.nodeId === leader))
-    expect(first.notified.some((each) => each.clusterId === clusterId && each.title === 'Observed')).toBe(true)
+    await expect.poll(() => first.notified.some((each) => each.clusterId === clusterId && each.title === 'Observed')).toBe(true)
     expect(badges.at(-1)).toMatchObject({ worst: 'at-risk' })
     expect(badges.at(-1)?.firing).toBeGreaterThan(0)
     const kinds = (await eventsOf(client)).map((event) => event.kind)

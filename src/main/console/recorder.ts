@@ -1,22 +1,23 @@
 /** What is recorded and what is made of it: history and health, fed with everything that settles. */
 import path from 'node:path'
 import type { ClusterInfo } from '../../contract/clusters'
+import { CONSOLE_SENTENCES } from '../../contract/console-sentences'
 import type { AlertState, healthContract } from '../../contract/health'
 import type { historyContract } from '../../contract/history'
 import { HOSTS_HISTORY } from '../../contract/hosts'
-import type { incidentsContract } from '../../contract/incidents'
+import type { Incident, incidentsContract } from '../../contract/incidents'
 import type { LoadSample } from '../../contract/load'
 import type { silencesContract } from '../../contract/silences'
 import type { Settings } from '../../contract/system'
-import { ok } from '../../core/base'
 import { shareOf, type HostFigures } from '../../core/host'
 import { isUnknown, type Measured } from '../../core/observation'
-import { hostIssuesOf, samplesOfLag, say, type HostWord, type Sample } from '../../core/observe'
+import { hostIssuesOf, samplesOfLag, say, type HostWord, type Sample, type Sentence } from '../../core/observe'
 import type { Handlers } from '../../wire/handlers'
 import { Backfill, type BackfillOptions } from './backfill'
 import { recordedEvent, type NewEvent } from './events'
 import { Health, type AlertPersistence, type AlertTransition, type KeptList } from './health'
 import { historyHandlers, openHistory, type History } from './history'
+import { Incidents, type Scene } from './incidents'
 import type { Settled } from './live'
 import type { ConsoleOptions } from './options'
 import type { Notices } from './system'
@@ -29,6 +30,7 @@ export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thre
   /** Opens what the user has set about alerts. */
   readonly kept: (name: 'alert-rules' | 'silences') => KeptList
   readonly cluster: (clusterId: string) => ClusterInfo | null
+  readonly lab: (clusterId: string) => Scene['lab']
   /** What the hosts of a cluster say. */
   readonly hosts: (clusterId: string) => readonly HostWord[]
 }
@@ -36,12 +38,16 @@ export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thre
 /** Where history cannot be kept, alerts live as long as the console does. */
 const NOT_KEPT: AlertPersistence = { open: () => [], save: () => true, resolved: () => [], at: () => [] }
 
+/** Events of changes that may cost an election. */
+const CHANGES = ['operation-members-changed', 'operation-options-changed']
+
 const HISTORY_FILE = 'history.db'
 
 /** A database that is damaged, full or cannot be opened is told by a notice: the console runs without it. */
 export class Recorder {
   readonly handlers: Handlers<typeof historyContract & typeof healthContract & typeof silencesContract & typeof incidentsContract>
   readonly health: Health
+  readonly incidents: Incidents
   private readonly given: RecorderOptions
   private readonly history: History | null
   private readonly backfill: Backfill | null
@@ -57,10 +63,10 @@ export class Recorder {
       isKnown: (clusterId) => given.cluster(clusterId) !== null,
       nowMs: given.options.nowMs,
       isPaused: (clusterId) => given.cluster(clusterId)?.paused ?? true,
-      notify: (alert) => this.notify(alert),
       onTransition: (alert, kind) => this.event(alertEvent(alert, kind, given.options.nowMs())),
     })
-    this.handlers = { ...historyHandlers(this.history), ...this.health.handlers, 'incidents.list': () => ok([]), 'incidents.watch': () => ok(() => undefined) }
+    this.incidents = this.openIncidents()
+    this.handlers = { ...historyHandlers(this.history), ...this.health.handlers, ...this.incidents.handlers }
     this.history?.setRetention(given.settings().retentionDays)
     this.history?.onStatus(() => this.tellStatus())
     this.tellStatus()
@@ -77,15 +83,20 @@ export class Recorder {
     // That members of a cluster go down while it is stopped on purpose is no news.
     if (!this.given.cluster(clusterId)?.paused) this.history?.recordEvents(events.map(recordedEvent))
     // A console that is behind knows nothing new: no alert begins or ends by that.
-    if (derivation.state !== 'behind') this.health.observe({ ...derivation, issues: [...derivation.issues, ...hostIssuesOf(clusterId, this.given.hosts(clusterId), this.health.thresholds(clusterId))] })
+    if (derivation.state === 'behind') return
+    const withHosts = { ...derivation, issues: [...derivation.issues, ...hostIssuesOf(clusterId, this.given.hosts(clusterId), this.health.thresholds(clusterId))] }
+    this.health.observe(withHosts)
+    this.incidents.observe({ moment, derivation: withHosts, events, alerts: this.health.open(clusterId), lab: this.given.lab(clusterId) })
   }
 
   event(event: NewEvent): void {
     this.history?.recordEvents([event])
+    if (event.clusterId !== null && CHANGES.includes(event.kind)) this.incidents.planned(event.clusterId, event.atMs)
   }
 
   loadSample(clusterId: string, sample: LoadSample): void {
     this.history?.recordSamples(clusterId, loadSamples(sample))
+    this.incidents.counted(clusterId, sample)
   }
 
   hostFigures(name: string, atMs: number, figures: HostFigures): void {
@@ -95,8 +106,15 @@ export class Recorder {
   /** Removes everything recorded of a cluster. */
   forget(clusterId: string): void {
     this.health.forget(clusterId)
+    this.incidents.forget(clusterId)
     this.backfill?.forget(clusterId)
     this.history?.forget(clusterId)
+  }
+
+  /** Alerts and incidents of clusters that went while the console was away would stay open for ever. */
+  keepOnly(clusterIds: readonly string[]): void {
+    this.health.keepOnly(clusterIds)
+    this.incidents.keepOnly(clusterIds, this.given.options.nowMs())
   }
 
   setRetentionDays(days: number): void {
@@ -123,10 +141,24 @@ export class Recorder {
     return null
   }
 
-  private notify({ clusterId, severity, sentence }: AlertState): void {
+  private openIncidents(): Incidents {
+    const { history, health } = this
+    return new Incidents({
+      store: history?.incidents ?? null,
+      seenUntilMs: (clusterId) => {
+        const extent = history?.extent(clusterId)
+        return extent?.ok === true ? extent.value.toMs : null
+      },
+      isSilenced: (clusterId, nodeId) => health.isSilenced(clusterId, nodeId, null),
+      notifies: (clusterId, code) => health.rule(clusterId, code)?.notify === true,
+      notify: (incident, sentences) => this.notify(incident, sentences),
+    })
+  }
+
+  private notify({ id, clusterId, untilMs }: Incident, sentences: readonly Sentence[]): void {
     const { settings, cluster, options } = this.given
     if (!settings().notifications) return
-    options.notify({ title: cluster(clusterId)?.name ?? clusterId, body: say(sentence), clusterId, critical: severity === 'critical' })
+    options.notify({ title: cluster(clusterId)?.name ?? clusterId, body: sentences.map((each) => say(each, CONSOLE_SENTENCES)).join(' '), clusterId, incidentId: id, critical: untilMs === null })
   }
 
   /** What keeps history from being recorded stays on screen until it is over; that a file was set aside can be dismissed. */

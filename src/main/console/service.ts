@@ -116,6 +116,7 @@ export class ConsoleService {
       options, directory: directory.path, notices: this.notices, settings: () => this.settings.get(), thresholds: (clusterId) => this.thresholds(clusterId),
       members: (clusterId) => this.sandbox.cluster(clusterId)?.file.nodes.flatMap((node) => (node.host ? [{ ...node, host: this.hosts.remote(node.host) }] : [])) ?? [],
       kept: (name) => this.document(`${name}.json`, v.array(v.unknown()), [], `notice.${name}-set-aside`),
+      lab: (clusterId) => this.sandbox.cluster(clusterId)?.state() ?? null,
       hosts: (clusterId) => this.usedHosts.wordsOn(clusterId), cluster: (clusterId) => this.registry.get(clusterId),
     })
     this.recorder.health.onChange(() => this.tellBadge())
@@ -150,8 +151,7 @@ export class ConsoleService {
       if (found.unreadable.some(({ directory }) => [id, 'sandboxes'].includes(path.basename(directory)))) this.keepUnread(id)
       else registry.remove(id)
     }
-    // Alerts of clusters that went while the console was away would stay open for ever.
-    this.recorder.health.keepOnly(registry.list().map(({ id }) => id))
+    this.recorder.keepOnly(registry.list().map(({ id }) => id))
     this.recorder.event(consoleEvent('console-started', 'event.console-started', { atMs: this.startedAtMs, clusterId: null }, { version: this.options.version }))
     this.askMembers()
     await this.inBackground('commands', () => this.listenForCommands())

@@ -28,6 +28,9 @@ export const AGENT_PROCESS_LIMITS = {
 } as const
 
 export const LOAD_LIMITS = {
+  /** An operation has waited if it takes this long, and this many times the usual. */
+  waitsFromMs: 100,
+  waitsFromUsual: 5,
   sampleIntervalMs: 1_000,
   dispatchIntervalMs: 5,
   operationTimeoutMs: 2_000,

@@ -15,7 +15,11 @@ interface LogicalClient {
   /** No operation is under way, and none is waited for. */
   idle: boolean
   operations: number
+  /** The operation under way; null if there is none, or if it was counted as waiting. */
+  watched: { readonly begunMs: number; readonly isWrite: boolean } | null
 }
+
+const NO_COUNTS = { reads: 0, writes: 0, errors: 0, unknownOutcomes: 0, waited: 0, writesWaited: 0, writesFailed: 0 }
 
 export class LoadGenerator {
   private readonly cluster: OperationClient
@@ -27,7 +31,9 @@ export class LoadGenerator {
   private tokensAtMs = performance.now()
   private nextIdle = 0
   private readonly latencies = new Histogram()
-  private counts = { reads: 0, writes: 0, errors: 0, unknownOutcomes: 0 }
+  private counts = { ...NO_COUNTS }
+  /** The lowest median of a sample since the settings changed; null before the first. */
+  private usualMs: number | null = null
   private outvotedBefore = 0
   private sampledAtMs = performance.now()
   private readonly timers: NodeJS.Timeout[]
@@ -48,8 +54,9 @@ export class LoadGenerator {
   adjust(settings: LoadSettings): void {
     if (settings.valueBytes !== this.value.length) this.value = randomFillSync(new Uint8Array(settings.valueBytes))
     this.settings = settings
+    this.usualMs = null
     while (this.clients.length < settings.clients) {
-      this.clients.push({ number: this.clients.length, session: null, idle: true, operations: 0 })
+      this.clients.push({ number: this.clients.length, session: null, idle: true, operations: 0, watched: null })
     }
     // One that is dropped finishes what it has under way; it is only not given more.
     for (const { session } of this.clients.splice(settings.clients)) session?.leave()
@@ -111,6 +118,7 @@ export class LoadGenerator {
 
   private read(client: LogicalClient): void {
     const begunMs = performance.now()
+    client.watched = { begunMs, isWrite: false }
     this.cluster.run({
       kind: 'read', payload: encodeQuery({ kind: 'get', key: this.key(client) }), repeatable: true,
       deadlineMs: begunMs + LOAD_LIMITS.operationTimeoutMs,
@@ -120,8 +128,10 @@ export class LoadGenerator {
 
   private write(client: LogicalClient, session: Session): void {
     const begunMs = performance.now()
+    client.watched = { begunMs, isWrite: true }
     session.write({ kind: 'put', key: this.key(client), value: this.value }, begunMs + LOAD_LIMITS.operationTimeoutMs, (outcome) => {
       if (outcome.kind === 'failed' && outcome.code === 'session-expired') client.session = null
+      if (outcome.kind === 'unknown' || outcome.kind === 'failed') this.counts.writesFailed += 1
       this.ended(client, outcome.kind === 'unknown' ? 'unknownOutcomes' : outcome.kind === 'failed' ? 'errors' : 'writes', begunMs)
     })
   }
@@ -131,13 +141,23 @@ export class LoadGenerator {
     return `load/${client.number}/${client.operations % LOAD_LIMITS.keysPerClient}`
   }
 
-  private ended(client: LogicalClient, how: keyof LoadGenerator['counts'], begunMs: number): void {
+  private ended(client: LogicalClient, how: 'reads' | 'writes' | 'errors' | 'unknownOutcomes', begunMs: number): void {
     if (this.stopped) return
     this.counts[how] += 1
+    this.countIfWaiting(client)
+    client.watched = null
     if (how === 'reads' || how === 'writes') {
       this.latencies.addMs(performance.now() - begunMs)
       this.free(client)
     } else setTimeout(() => { this.free(client) }, LOAD_LIMITS.pauseAfterFailureMs)
+  }
+
+  private countIfWaiting(client: LogicalClient): void {
+    const { watched } = client
+    if (watched === null || performance.now() - watched.begunMs < Math.max(LOAD_LIMITS.waitsFromMs, LOAD_LIMITS.waitsFromUsual * (this.usualMs ?? 0))) return
+    client.watched = null
+    this.counts.waited += 1
+    if (watched.isWrite) this.counts.writesWaited += 1
   }
 
   private free(client: LogicalClient): void {
@@ -158,19 +178,22 @@ export class LoadGenerator {
   private sample(): void {
     const now = performance.now()
     const { latencies, counts } = this
+    for (const client of this.clients) this.countIfWaiting(client)
+    const p50Ms = latencies.percentileMs(0.5)
+    if (p50Ms !== null) this.usualMs = Math.min(p50Ms, this.usualMs ?? p50Ms)
     this.onSample({
       atMs: Date.now(),
       intervalMs: now - this.sampledAtMs,
       completed: counts.reads + counts.writes,
       ...counts,
       outvoted: this.outvoted(),
-      p50Ms: latencies.percentileMs(0.5),
+      p50Ms,
       p90Ms: latencies.percentileMs(0.9),
       p99Ms: latencies.percentileMs(0.99),
       maxMs: latencies.maxMs(),
     })
     this.sampledAtMs = now
-    this.counts = { reads: 0, writes: 0, errors: 0, unknownOutcomes: 0 }
+    this.counts = { ...NO_COUNTS }
     latencies.clear()
   }
 }

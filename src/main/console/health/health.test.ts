@@ -31,7 +31,10 @@ function world(files = new Map<string, unknown[]>()): {
     clock, told, transitions, paused, saved,
     start: () => new Health({
       alerts, kept: keptIn(files), isKnown: (id) => id !== 'gone', nowMs: () => clock.nowMs,
-      isPaused: (id) => paused.has(id), notify: (alert) => told.push(alert.issueKey), onTransition: (alert, kind) => transitions.push(`${kind} ${alert.issueKey}`),
+      isPaused: (id) => paused.has(id), onTransition: (alert, kind) => {
+        transitions.push(`${kind} ${alert.issueKey}`)
+        if (kind === 'alert-fired' && alert.silencedUntilMs === null) told.push(alert.issueKey)
+      },
     }),
   }
 }
@@ -137,7 +140,7 @@ describe('alerts of a console', () => {
     expect(health.handlers['health.setRule']({ ...rule, code: 'high-latency', limit: 40 }).ok).toBe(true)
     expect(health.handlers['health.setRule']({ ...rule, code: 'no-such' })).toMatchObject({ ok: false, error: { code: 'not-found' } })
     watch(here, health, 1, [failed('n1')])
-    expect([list(health), here.told, here.start().thresholds('c1').highLatencyMs]).toEqual([['node-failed:n1 firing'], [], 40])
+    expect([list(health), health.rule('c1', rule.code)?.notify, here.start().thresholds('c1').highLatencyMs]).toEqual([['node-failed:n1 firing'], false, 40])
   })
 
   test('a paused cluster has none, and one that is gone keeps none', () => {

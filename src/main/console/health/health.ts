@@ -1,4 +1,4 @@
-/** Alerts of all clusters: the book of each, the calls of a window, what is kept and what is notified. */
+/** Alerts of all clusters: the book of each, the calls of a window, and what is kept. */
 import { isRinging, membersOf, type AlertMember, type AlertRule, type AlertState, type healthContract } from '../../../contract/health'
 import { quietUntilMs, type Silence, type silencesContract } from '../../../contract/silences'
 import { fail, ok, type Result } from '../../../core/base'
@@ -32,8 +32,6 @@ export interface HealthPorts {
   readonly nowMs: () => number
   /** Stopped on purpose: no alerts are raised. */
   readonly isPaused: (clusterId: string) => boolean
-  /** An alert fired that is neither silenced nor told not to notify. */
-  readonly notify: (alert: AlertState) => void
   /** An alert fired, was resolved after it had fired, was acknowledged or silenced; for the list of events. */
   readonly onTransition: (alert: AlertState, kind: AlertTransition) => void
 }
@@ -139,7 +137,6 @@ export class Health {
     for (const alert of kept) if (alert.phase === 'resolved' && alert.firedAtMs !== null) this.ports.onTransition(alert, 'alert-resolved')
     for (const alert of fired) {
       this.ports.onTransition(alert, 'alert-fired')
-      if (alert.silencedUntilMs === null && this.rule(clusterId, alert.code)?.notify === true) this.ports.notify(alert)
     }
     this.changed()
   }

@@ -9,6 +9,7 @@ import { canLoad } from './database'
 import { documentText, saveDocument, type Documents } from './documents'
 import { matches } from './event-store'
 import { exportEvents } from './export'
+import type { IncidentQuery, KeptIncident } from './incident-store'
 import { Keeper, type HistoryLog } from './keeper'
 import { HISTORY_LIMITS } from './limits'
 import { momentAt, recordingOf, type Recording } from './observation-reader'
@@ -74,6 +75,12 @@ export class History {
     save: (alerts, atMs) => this.keeper.durably((stores) => alerts.forEach((alert) => stores.alerts.save(alert, atMs))),
     resolved: (clusterId, sinceMs, limit) => this.readOr([], (stores) => stores.alerts.resolved(clusterId, sinceMs, limit)),
     at: (clusterId, atMs) => this.readOr([], (stores) => stores.alerts.at(clusterId, atMs)),
+  }
+
+  readonly incidents = {
+    open: () => this.readOr([], (stores) => stores.incidents.open()),
+    list: (query: IncidentQuery) => this.readOr([], (stores) => stores.incidents.list(query)),
+    save: (kept: KeptIncident) => this.keeper.durably((stores) => stores.incidents.save(kept)),
   }
 
   status(): HistoryStatus {

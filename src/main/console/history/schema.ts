@@ -39,7 +39,11 @@ export const MIGRATIONS: readonly string[] = [
   CREATE TABLE alert_transition (id INTEGER PRIMARY KEY, alert_id TEXT NOT NULL, at_ms INTEGER NOT NULL, state TEXT NOT NULL);
   CREATE INDEX alert_transition_by_alert ON alert_transition (alert_id, at_ms);
   `,
+  `
+  CREATE TABLE incident (id TEXT PRIMARY KEY, cluster_id TEXT NOT NULL, since_ms INTEGER NOT NULL, until_ms INTEGER, state TEXT NOT NULL);
+  CREATE INDEX incident_by_end ON incident (until_ms);
+  `,
 ]
 
 /** Tables that hold rows of one cluster directly. */
-export const CLUSTER_TABLES = ['sample_head', 'expected', 'event', 'alert', 'series', 'stream'] as const
+export const CLUSTER_TABLES = ['sample_head', 'expected', 'event', 'alert', 'incident', 'series', 'stream'] as const

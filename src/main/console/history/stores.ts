@@ -2,6 +2,7 @@
 import { AlertStore } from './alert-store'
 import type { Sqlite } from './database'
 import { EventStore } from './event-store'
+import { IncidentStore } from './incident-store'
 import { HISTORY_LIMITS } from './limits'
 import { ObservationStore } from './observation-store'
 import { SampleStore } from './sample-store'
@@ -13,6 +14,7 @@ export class Stores {
   readonly observations: ObservationStore
   readonly events: EventStore
   readonly alerts: AlertStore
+  readonly incidents: IncidentStore
 
   constructor(db: Sqlite) {
     this.db = db
@@ -20,6 +22,7 @@ export class Stores {
     this.observations = new ObservationStore(db)
     this.events = new EventStore(db)
     this.alerts = new AlertStore(db)
+    this.incidents = new IncidentStore(db)
   }
 
   /** Brings samples and observations to the file. A crash of the machine may lose the last of it, a crash of the console does not. */
@@ -41,7 +44,7 @@ export class Stores {
   /** Drops a portion of what is older, and gives its space back; true when there is more to drop. */
   dropBefore(cutoffMs: number): boolean {
     const rows = HISTORY_LIMITS.deletedRowsMax
-    const more = this.db.transaction(() => [this.samples, this.observations, this.events, this.alerts].map((store) => store.dropBefore(cutoffMs, rows)))()
+    const more = this.db.transaction(() => [this.samples, this.observations, this.events, this.alerts, this.incidents].map((store) => store.dropBefore(cutoffMs, rows)))()
     this.db.pragma(`incremental_vacuum(${HISTORY_LIMITS.vacuumPagesMax})`)
     return more.includes(true)
   }

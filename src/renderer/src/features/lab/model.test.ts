@@ -43,7 +43,7 @@ describe('link faults', () => {
 
 describe('load', () => {
   it('has no latency, rather than none of it, where nothing completed', () => {
-    const sample: LoadSample = { atMs: 1, intervalMs: 500, completed: 0, reads: 0, writes: 0, errors: 3, unknownOutcomes: 0, outvoted: 0, p50Ms: null, p90Ms: null, p99Ms: null, maxMs: null }
+    const sample: LoadSample = { atMs: 1, intervalMs: 500, completed: 0, reads: 0, writes: 0, errors: 3, unknownOutcomes: 0, outvoted: 0, waited: 0, writesWaited: 0, writesFailed: 0, p50Ms: null, p90Ms: null, p99Ms: null, maxMs: null }
     const charts = loadCharts([sample], { completed: 'c', p50: '50', p99: '99', errors: 'e', unknown: 'u' })
     expect(charts.latency[0]?.points[0]?.y).toBeNaN()
     expect(charts.throughput[0]?.points[0]?.y).toBe(0)

@@ -1,0 +1,40 @@
+/** Incidents as they stand. What a row means is for the reader to check. */
+import type { InputOf } from '../../../contract/define'
+import type { Incident, incidentsContract } from '../../../contract/incidents'
+import type { Sqlite } from './database'
+
+export type KeptIncident = Pick<Incident, 'id' | 'clusterId' | 'sinceMs' | 'untilMs'>
+export type IncidentQuery = InputOf<(typeof incidentsContract)['incidents.list']>
+
+export class IncidentStore {
+  private readonly db: Sqlite
+
+  constructor(db: Sqlite) {
+    this.db = db
+  }
+
+  /** Oldest first. */
+  open(): unknown[] {
+    return this.select('until_ms IS NULL ORDER BY since_ms', {})
+  }
+
+  /** Newest first. */
+  list(query: IncidentQuery): unknown[] {
+    return this.select(
+      `(@clusterId IS NULL OR cluster_id = @clusterId) AND (until_ms IS NULL OR until_ms >= @fromMs) AND (@toMs IS NULL OR since_ms <= @toMs)
+       ORDER BY since_ms DESC LIMIT @limit`, query)
+  }
+
+  save(kept: KeptIncident): void {
+    this.db.prepare('INSERT OR REPLACE INTO incident (id, cluster_id, since_ms, until_ms, state) VALUES (?, ?, ?, ?, ?)')
+      .run(kept.id, kept.clusterId, kept.sinceMs, kept.untilMs, JSON.stringify(kept))
+  }
+
+  dropBefore(cutoffMs: number, rowsMax: number): boolean {
+    return this.db.prepare('DELETE FROM incident WHERE id IN (SELECT id FROM incident WHERE until_ms < ? LIMIT ?)').run(cutoffMs, rowsMax).changes === rowsMax
+  }
+
+  private select(where: string, parameters: object): unknown[] {
+    return this.db.prepare(`SELECT json(state) FROM incident WHERE json_valid(state) AND ${where}`).pluck().all(parameters).map((text): unknown => JSON.parse(String(text)))
+  }
+}

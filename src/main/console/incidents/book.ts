@@ -1,0 +1,206 @@
+/**
+ * The incidents of one cluster. Time comes with each step, so a recording plays as it did live.
+ *
+ * Each sign goes to the incident that it belongs to, or opens a draft. A draft becomes an incident once one of its signs is sure; until then it gathers
+ * what shows with it, so that the cause stands first although an effect may be noticed earlier. An incident ends when it has no sign left.
+ */
+import type { IncidentPartKind } from '../../../contract/incidents'
+import type { LoadSample } from '../../../contract/load'
+import { isUnderWay } from '../../../contract/operations'
+import type { ClusterEvent } from '../../../core/observe'
+import { disturbs, hasCause, holderOf, isAbout, type Holder } from './belonging'
+import { addPart, draftOf, note, words, type Case } from './case'
+import { INCIDENT_LIMITS as LIMITS } from './limits'
+import { outcomeOf, Reigns } from './reigns'
+import { headOf, isCause, rankOf, signsOf, widened, type Scene, type Sign } from './signs'
+
+const PART_OF: Partial<Record<ClusterEvent['kind'], IncidentPartKind>> = { 'node-down': 'member', 'node-up': 'member', 'leader-elected': 'election', 'link-down': 'link', 'link-up': 'link' }
+
+const isStopped = ({ lab }: Scene): boolean => lab?.phase === 'stopped' || lab?.phase === 'stopping'
+
+/** Quorate itself starts, stops or changes something. */
+const isBeingChanged = ({ lab, derivation }: Scene): boolean => lab !== null && (
+  lab.phase !== 'running' || isUnderWay(lab.operation) || lab.nodes.some(({ state, reason }) => state === 'starting' && reason === undefined)
+  || lab.faults.some(({ fault, sinceMs }) => fault.kind === 'stopped' && derivation.atMs - sinceMs < LIMITS.togetherMs))
+
+export class Book {
+  /** Oldest first: drafts, open incidents, those that ended in the last step, and links that may fail again. */
+  holders: Holder[]
+  private readonly clusterId: string
+  private readonly reigns = new Reigns()
+  private lastStepMs: number | null
+  private isResumed: boolean
+  private settledAtMs = 0
+  private plannedAtMs: number | null = null
+  private needySinceMs: number | null = null
+  private drafts = 0
+
+  /** `open` are the incidents that an earlier console left, which watched until `seenUntilMs`. */
+  constructor(clusterId: string, open: readonly Case[] = [], seenUntilMs: number | null = null) {
+    this.clusterId = clusterId
+    this.holders = open.map((kept) => ({ kept, signs: [] }))
+    this.isResumed = open.length > 0
+    this.lastStepMs = this.isResumed ? Math.max(seenUntilMs ?? 0, ...open.map(({ causeAtMs }) => causeAtMs)) : null
+  }
+
+  /** The user has changed the cluster through Quorate. */
+  planned(atMs: number): void {
+    this.plannedAtMs = atMs
+  }
+
+  /** Charges the newest disturbance with what the load has met. */
+  counted({ waited, writesWaited, writesFailed, errors, unknownOutcomes }: LoadSample): void {
+    const open = this.open().filter((each) => disturbs(each) || each.kept.head.family === 'disk')
+    const cost = (open.findLast(({ kept }) => !kept.isDraft) ?? open.at(-1))?.kept.cost
+    if (cost === undefined) return
+    const sum = (cost.requests ??= { waited: 0, failed: 0, writesWaited: 0, writesFailed: 0 })
+    sum.waited += waited
+    sum.failed += errors + unknownOutcomes
+    sum.writesWaited += writesWaited
+    sum.writesFailed += writesFailed
+  }
+
+  step(scene: Scene): void {
+    const { atMs } = scene.derivation
+    const previousMs = this.watchedUntil(atMs)
+    const isPlanned = this.isPlanned(scene)
+    this.holders = this.holders.flatMap(({ kept }) =>
+      (kept.untilMs === null || (kept.head.family === 'network' && atMs - kept.untilMs < LIMITS.flapMs && !(kept.isDraft && isPlanned)) ? [{ kept, signs: [] }] : []))
+    if (isStopped(scene)) this.reigns.forget()
+    else {
+      // What follows from a planned change is expected. A member that fails meanwhile is not.
+      for (const sign of signsOf(scene)) this.place(isPlanned && sign.alert && ['effect', 'network'].includes(sign.family) ? { ...sign, isSure: false } : sign, scene)
+      this.followLeader(scene, isPlanned)
+      for (const event of scene.events) this.fold(event)
+    }
+    for (const holder of this.open()) this.weigh(holder, scene, previousMs)
+    this.judgeNeed(scene)
+  }
+
+  private open(): Holder[] {
+    return this.holders.filter(({ kept }) => kept.untilMs === null)
+  }
+
+  /** Returns the time of the last step, or null if nobody watched since then; the open incidents say so. */
+  private watchedUntil(atMs: number): number | null {
+    const { lastStepMs, isResumed } = this
+    this.lastStepMs = atMs
+    this.isResumed = false
+    if (lastStepMs === null || (!isResumed && Math.abs(atMs - lastStepMs) <= LIMITS.gapMs)) return lastStepMs
+    const forMs = Math.max(0, atMs - lastStepMs)
+    this.reigns.forget()
+    this.needySinceMs = null
+    this.settledAtMs = atMs + LIMITS.settleMs
+    for (const { kept } of this.open()) {
+      endVacancy(kept, lastStepMs)
+      kept.unseenMs += forMs
+      addPart(kept, { atMs: lastStepMs, kind: 'unseen', sentence: words('incident.unseen', { forMs }) })
+    }
+    return null
+  }
+
+  private isPlanned(scene: Scene): boolean {
+    const { atMs, state } = scene.derivation
+    if (isBeingChanged(scene)) this.plannedAtMs = atMs
+    else if (this.plannedAtMs !== null && Math.abs(atMs - this.plannedAtMs) > (state === 'quorate' ? LIMITS.plannedMinMs : LIMITS.plannedMaxMs)) this.plannedAtMs = null
+    return this.plannedAtMs !== null
+  }
+
+  private place(sign: Sign, scene: Scene): Holder | undefined {
+    const holder = holderOf(this.holders, sign) ?? this.begin(sign, scene.derivation.atMs)
+    if (holder === undefined) return undefined
+    const { kept, signs } = holder
+    const { alert, faultId, sinceMs, sentence } = sign
+    signs.push(sign)
+    kept.untilMs = null
+    if (note(kept.keys, sign.key) && sign.cause === kept.head.cause) kept.struckAtMs = Math.max(kept.struckAtMs, sinceMs)
+    if (faultId !== undefined && note(kept.faultIds, faultId)) addPart(kept, { atMs: sinceMs, kind: 'fault', sentence })
+    if (alert?.phase === 'firing' && note(kept.alertIds, alert.id)) addPart(kept, { atMs: alert.firedAtMs ?? sinceMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id })
+    if (!sign.isPresent || kept.head.family === 'planned') return holder
+    if (rankOf(sign) < kept.head.rank) kept.head = headOf(sign)
+    else if (sign.cause === kept.head.cause && rankOf(sign) === kept.head.rank) kept.head = widened(scene, kept.head, sign.nodeIds)
+    return holder
+  }
+
+  private begin(sign: Sign, atMs: number): Holder | undefined {
+    if (!sign.isPresent || this.open().length >= LIMITS.openMax) return undefined
+    // An alert that another incident has had is older than this disturbance.
+    const sinceMs = Math.round(sign.alert ? atMs : sign.sinceMs)
+    const holder = { kept: draftOf(`${this.clusterId}-${sinceMs.toString(36)}-${++this.drafts}`, this.clusterId, sinceMs, headOf(sign)), signs: [] }
+    this.holders.push(holder)
+    return holder
+  }
+
+  private followLeader(scene: Scene, isPlanned: boolean): void {
+    const { atMs } = scene.derivation
+    const sign = this.reigns.step(scene, isPlanned)
+    const { vacancy } = this.reigns
+    if (sign === null || vacancy === null) return
+    const holder = this.place(sign, scene)
+    if (holder === undefined) return this.reigns.forget()
+    const { kept } = holder
+    for (const other of this.holders) if (other !== holder) other.kept.cost.leaderlessSinceMs = null
+    // A leader that hangs or is cut off is of no use from that moment, although the others still name it.
+    const isStruck = kept.outcome === null && isCause(kept.head) && isAbout(holder, [vacancy.from.leaderId]) && vacancy.sinceMs - kept.struckAtMs <= LIMITS.aftermathMs
+    const sinceMs = isStruck ? Math.min(kept.struckAtMs, vacancy.sinceMs) : vacancy.sinceMs
+    if (vacancy.filled === null) return void (kept.cost.leaderlessSinceMs = sinceMs)
+    if (note(kept.keys, `${sign.key}:filled`)) {
+      kept.cost.leaderlessSinceMs = sinceMs
+      endVacancy(kept, vacancy.filled.atMs)
+      kept.outcome = outcomeOf(scene, vacancy.from, vacancy.filled.by, Math.round(vacancy.filled.atMs - sinceMs))
+    }
+    // It is over, and stays only to wait for its cause.
+    holder.signs.splice(-1, 1, { ...sign, isPresent: false, isSure: sign.isSure || (!vacancy.isPlanned && kept.counts.election > 1) })
+    if (!kept.isDraft || vacancy.isPlanned || atMs - vacancy.sinceMs >= LIMITS.causeWaitMs) this.reigns.vacancy = null
+  }
+
+  private fold({ kind, atMs, nodeId, sentence }: ClusterEvent): void {
+    const part = PART_OF[kind]
+    if (part === undefined) return
+    const open = this.open().filter(disturbs)
+    const holder = part === 'member' ? open.findLast((each) => isAbout(each, [nodeId ?? '']))
+      : open.find(({ signs }) => part === 'election' && signs.some(({ cause }) => cause === 'stepped-down')) ?? open.findLast(({ kept }) => !kept.isDraft) ?? open.at(-1)
+    if (holder !== undefined) addPart(holder.kept, { atMs, kind: part, sentence })
+  }
+
+  /** Makes an incident of a draft, or ends either. */
+  private weigh(holder: Holder, scene: Scene, previousMs: number | null): void {
+    const { kept, signs } = holder
+    const { atMs, state, topology } = scene.derivation
+    const isSettled = atMs >= this.settledAtMs
+    const isStruck = signs.some((sign) => sign.isPresent && sign.family === kept.head.family && isCause(sign) && (kept.faultIds.length === 0 || sign.faultId !== undefined))
+    if (isStruck && kept.head.family === 'network' && isSettled && previousMs !== null && kept.causeAtMs < previousMs && kept.sinceMs < kept.causeAtMs) {
+      kept.times += 1
+      kept.pauseMs = Math.max(kept.pauseMs, atMs - kept.causeAtMs)
+    }
+    if (isStruck) kept.causeAtMs = Math.max(atMs, kept.sinceMs + 1)
+    const isSure = signs.some((sign) => sign.isSure && (sign.isPresent || !sign.alert)) || kept.times >= LIMITS.flapsSure
+    if (isSure && kept.head.family !== 'planned') kept.isDraft = false
+    // Silence is no recovery.
+    const isBlind = !isStopped(scene) && (state === 'unknown' || topology.nodes.some(({ id, stale }) => stale && kept.head.nodeIds.includes(id)))
+    if (signs.some(({ isPresent }) => isPresent) || (isBlind && !kept.isDraft)) return void (kept.wellSinceMs = null)
+    if (kept.wellSinceMs === null) kept.isCutShort = isStopped(scene)
+    kept.wellSinceMs ??= atMs
+    const calmMs = Math.min(LIMITS.flapMs, LIMITS.calmMs + 2 * kept.pauseMs)
+    const mayEnd = kept.isDraft ? signs.every(({ alert }) => alert) : signs.length === 0 && isSettled && Math.abs(atMs - kept.wellSinceMs) >= calmMs
+    if (!mayEnd) return
+    endVacancy(kept, kept.wellSinceMs)
+    kept.untilMs = Math.max(kept.sinceMs, kept.wellSinceMs)
+  }
+
+  /** Of several disturbances the newest is the one that took the cluster to the edge. */
+  private judgeNeed({ derivation: { atMs, need, margin } }: Scene): void {
+    const open = this.open().filter(({ kept }) => !kept.isDraft)
+    for (const { kept, signs } of open) kept.needsYou ||= signs.some(({ alert, isPresent }) => isPresent && alert?.phase === 'firing' && alert.severity === 'critical')
+    this.needySinceMs = need === 'needs-you' && (margin.canLose ?? 0) <= 0 ? (this.needySinceMs ?? atMs) : null
+    if (this.needySinceMs === null || atMs - this.needySinceMs < LIMITS.needMs) return
+    const lasting = open.filter((each) => disturbs(each) && each.kept.wellSinceMs === null)
+    const newest = lasting.findLast(hasCause) ?? lasting.at(-1)
+    if (newest !== undefined && !lasting.some(({ kept }) => kept.needsYou)) newest.kept.needsYou = true
+  }
+}
+
+function endVacancy({ cost }: Case, atMs: number): void {
+  cost.leaderlessMs += Math.max(0, Math.round(atMs - (cost.leaderlessSinceMs ?? atMs)))
+  cost.leaderlessSinceMs = null
+}

@@ -1,0 +1,68 @@
+/** Follows who leads a cluster: a time without a leader, and an election, are signs. Pure. */
+import type { Sentence } from '../../../core/observe'
+import { words } from './case'
+import { INCIDENT_LIMITS } from './limits'
+import { nameIn, type Scene, type Sign } from './signs'
+
+interface Reign {
+  readonly leaderId: string
+  readonly fenceKey: string
+  readonly fence: string
+}
+
+/** From the end of one reign to the beginning of the next. */
+export interface Vacancy {
+  readonly from: Reign
+  readonly sinceMs: number
+  /** Null while nobody leads. */
+  filled: { readonly by: Reign; readonly atMs: number } | null
+  /** The user asked for it, or for what led to it. */
+  isPlanned: boolean
+}
+
+function reignIn({ derivation: { leader, fence } }: Scene): Reign | null {
+  if (!('value' in leader) || leader.value === null) return null
+  return 'value' in fence ? { leaderId: leader.value, fenceKey: `fence.${fence.value.kind}`, fence: fence.value.label ?? String(fence.value.value) } : { leaderId: leader.value, fenceKey: 'fence.unknown', fence: '' }
+}
+
+const isSame = (one: Reign, other: Reign): boolean => one.leaderId === other.leaderId && one.fence === other.fence
+
+export class Reigns {
+  vacancy: Vacancy | null = null
+  private last: Reign | null = null
+
+  /** What happened while nobody looked is not known. */
+  forget(): void {
+    this.vacancy = this.last = null
+  }
+
+  /** Returns the sign of the vacancy that lasts, or that still waits for its cause. */
+  step(scene: Scene, isPlanned: boolean): Sign | null {
+    const { atMs, state, groups } = scene.derivation
+    // Of several groups the derivation names the leader of the worst, which may be another group at any time.
+    if (groups.length > 0) return null
+    const [before, now] = [this.last, reignIn(scene)]
+    this.last = now ?? before
+    const hasEnded = before !== null && (now === null ? state === 'no-quorum' : !isSame(before, now))
+    if (hasEnded && this.vacancy?.filled !== null) this.vacancy = { from: before, sinceMs: atMs, filled: null, isPlanned }
+    const { vacancy } = this
+    if (vacancy === null) return null
+    if (now !== null) vacancy.filled ??= { by: now, atMs }
+    const { from, sinceMs, filled } = vacancy
+    vacancy.isPlanned ||= isPlanned || (filled !== null && filled.by.leaderId !== from.leaderId && filled.by.leaderId === scene.lab?.options.prefer?.[0])
+    return {
+      key: `vacancy:${sinceMs}`, family: 'effect', cause: 'stepped-down', sinceMs, isPresent: true, nodeIds: isShortOfVoters(scene) ? [] : [from.leaderId],
+      isSure: !vacancy.isPlanned && atMs - sinceMs >= INCIDENT_LIMITS.causeWaitMs && (filled === null || !isSame(from, filled.by)),
+      sentence: words('incident.stepped-down', { name: nameIn(scene, from.leaderId) }), likelyCause: 'cause.stepped-down', advice: 'advice.watch-leader',
+    }
+  }
+}
+
+const isShortOfVoters = ({ derivation: { margin } }: Scene): boolean => margin.answering < margin.needed
+
+/** `afterMs` is 0 if the console saw no time without a leader. */
+export function outcomeOf(scene: Scene, from: Reign, by: Reign, afterMs: number): Sentence {
+  const parameters = { leader: nameIn(scene, by.leaderId), fenceKey: by.fenceKey, fence: by.fence, afterMs }
+  const how = by.leaderId === from.leaderId ? 'led-again' : 'took-over'
+  return words(afterMs > 0 ? `incident.${how}.after` : `incident.${how}`, parameters)
+}

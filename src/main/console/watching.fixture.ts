@@ -1,0 +1,74 @@
+/** A console without members, on a clock of the test: what it is told goes through the real derivations, rules and history. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import path from 'node:path'
+import { onTestFinished, vi } from 'vitest'
+import type { Incident } from '../../contract/incidents'
+import { MEMORY_ONLY } from '../../contract/ports'
+import { SETTINGS_DEFAULTS } from '../../contract/system'
+import { fail, ok } from '../../core/base'
+import type { ExpectedMember } from '../../core/observation'
+import { DEFAULT_THRESHOLDS } from '../../core/observe'
+import type { Scene } from './incidents'
+import { createLive, type Live } from './live'
+import type { Notification } from './options'
+import { Recorder } from './recorder'
+import { createNotices } from './system'
+
+const quiet = (): void => undefined
+const nowMs = (): number => Date.now()
+
+export class Watching {
+  readonly notified: Notification[] = []
+  readonly directory = mkdtempSync(path.join(tmpdir(), 'quorate-watching-'))
+  lab: Scene['lab'] = null
+  recorder: Recorder
+  live: Live
+  private readonly clusterId: string
+  private readonly expected: readonly ExpectedMember[]
+
+  constructor(clusterId: string, expected: readonly ExpectedMember[], fromMs: number) {
+    vi.useFakeTimers({ now: fromMs })
+    this.clusterId = clusterId
+    this.expected = expected
+    ;[this.recorder, this.live] = this.start()
+    onTestFinished(() => {
+      this.stop()
+      vi.useRealTimers()
+      rmSync(this.directory, { recursive: true })
+    })
+  }
+
+  restart(awayMs: number, meanwhile = quiet): void {
+    this.stop()
+    meanwhile()
+    vi.advanceTimersByTime(awayMs)
+    ;[this.recorder, this.live] = this.start()
+  }
+
+  /** Oldest first. */
+  incidents(): Incident[] {
+    return this.recorder.incidents.list({ clusterId: null, fromMs: 0, toMs: null, limit: 100 }).reverse()
+  }
+
+  private stop(): void {
+    this.live.close()
+    this.recorder.close()
+  }
+
+  private start(): [Recorder, Live] {
+    const { directory } = this
+    const recorder = new Recorder({
+      directory, notices: createNotices(nowMs, quiet), settings: () => SETTINGS_DEFAULTS, thresholds: () => DEFAULT_THRESHOLDS, members: () => [], hosts: () => [],
+      kept: () => ({ isNew: true, get: () => [], set: () => ok(null) }), lab: () => this.lab,
+      cluster: (id) => ({ id, name: 'orders', kind: 'sandbox', isManaged: true, engine: 'Raft', critical: false, group: null, createdAtMs: 0, paused: this.lab?.phase === 'stopped' }),
+      options: {
+        dataDirectory: directory, version: '0', transport: 'loopback', forkAgent: () => Promise.resolve(fail('start-failed', '')), programs: '', secrets: MEMORY_ONLY,
+        nativeBinding: null, firstCluster: false, log: { info: quiet, warn: quiet, error: quiet }, nowMs, notify: (each) => void this.notified.push(each),
+      },
+    })
+    const live = createLive({ nowMs, delayMs: () => 0, thresholds: (id) => recorder.health.thresholds(id), onSettled: (settled) => recorder.settled(settled) })
+    live.expected(this.clusterId, this.expected)
+    return [recorder, live]
+  }
+}
