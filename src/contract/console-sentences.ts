@@ -99,6 +99,8 @@ export const CONSOLE_SENTENCES = {
   'notice.settings-set-aside': 'The settings could not be read. They were kept as {file}, and the defaults hold.',
   'notice.alert-rules-set-aside': 'The rules of alerts could not be read. They were kept as {file}, and the default rules are in force.',
   'notice.silences-set-aside': 'The silences could not be read. They were kept as {file}, and nothing is silenced.',
+  'notice.receivers-set-aside': 'The receivers of alerts could not be read. They were kept as {file}. Add them again.',
+  'notice.receiver-fails': 'Alerts do not reach {name}. {reason}',
   'notice.engines-set-aside': 'The list of attached clusters could not be read. It was kept as {file}. Attach them again.',
   'notice.sandbox-unreadable': 'The cluster in {directory} could not be read and was left alone: {reason}',
   'notice.sandbox-not-started': '{cluster} could not be started: {reason}',

@@ -6,6 +6,7 @@ import { historyContract } from './history'
 import { hostsContract } from './hosts'
 import { incidentsContract } from './incidents'
 import { loadContract } from './load'
+import { receiversContract } from './receivers'
 import { sandboxContract } from './sandbox'
 import { silencesContract } from './silences'
 import { systemContract } from './system'
@@ -20,6 +21,7 @@ export const consoleContract = {
   ...healthContract,
   ...incidentsContract,
   ...silencesContract,
+  ...receiversContract,
   ...systemContract,
 } as const
 export type ConsoleContract = typeof consoleContract

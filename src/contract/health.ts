@@ -74,7 +74,8 @@ export const healthContract = {
   'health.at': call<readonly AlertState[]>()(v.object({ clusterId: v.nullable(clusterId), atMs: v.number() }), []),
   'health.acknowledge': call<null>()(v.object({ alertId: v.string(), note: v.pipe(v.string(), v.maxLength(500)) }), []),
   'health.rules': call<readonly AlertRule[]>()(v.object(ruleScope), []),
-  'health.setRule': call<null>()(v.object({ ...ruleScope, code: ruleCode, ...ruleFields }), []),
+  /** Fields that are left out stay as they are. */
+  'health.setRule': call<null>()(v.object({ ...ruleScope, code: ruleCode, ...v.partial(v.object(ruleFields)).entries }), []),
   'health.resetRule': call<null>()(v.object({ ...ruleScope, code: ruleCode }), []),
   /** The ready set of a cluster; null if it follows the defaults. */
   'health.ruleSet': call<RuleSetName | null>()(v.object({ clusterId }), []),

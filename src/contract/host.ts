@@ -6,6 +6,8 @@ export type ToHost =
   | { readonly kind: 'notify'; readonly title: string; readonly body: string; readonly clusterId: string | null; readonly incidentId?: string; readonly critical: boolean }
   | { readonly kind: 'seal'; readonly id: number; readonly text: string }
   | { readonly kind: 'unseal'; readonly id: number; readonly sealed: string }
+  /** Ask the person whether this command may get alerts; the host answers `consent`. */
+  | { readonly kind: 'may-run'; readonly id: number; readonly line: string }
   /** Figures for the tray and the dock badge. */
   | { readonly kind: 'badge'; readonly firing: number; readonly worst: 'quorate' | 'at-risk' | 'no-quorum' | 'unknown' }
   | { readonly kind: 'theme'; readonly theme: 'system' | 'light' | 'dark' }
@@ -22,6 +24,7 @@ export type FromHost =
   /** null: the system has no secret store that keeps a secret; hold it in memory only. */
   | { readonly kind: 'sealed'; readonly id: number; readonly sealed: string | null }
   | { readonly kind: 'unsealed'; readonly id: number; readonly text: string | null }
+  | { readonly kind: 'consent'; readonly id: number; readonly isGiven: boolean }
   | { readonly kind: 'stop' }
 
 /**

@@ -25,6 +25,7 @@ export interface HereOptions {
   /** Clusters of this machine stay as they are: they would end with the command. */
   readonly onlyHosts: boolean
   readonly onlyLooks?: boolean
+  readonly onlyRecords?: boolean
   readonly log: Log
   readonly notify: (notification: Notification) => void
 }
@@ -48,7 +49,7 @@ export async function openHere(options: HereOptions): Promise<Result<Reached>> {
   })
   if (!opened.ok) return opened
   const [near, far] = channelPair()
-  opened.value.connect(far)
+  opened.value.connect(far, 'terminal')
   return ok(attended({
     client: clientOver(near),
     release: async () => {
@@ -86,6 +87,17 @@ export async function reachConsole(dataDirectory: string, options: ReachOptions 
     const reached = await reachOnce(dataDirectory, options)
     // The console of another command is just starting or ending.
     if (reached?.ok !== false || reached.error.code !== 'in-use' || performance.now() > endMs) return reached
+  }
+}
+
+/** The console that runs on a data directory, or else what it has recorded there. */
+export async function reachRecords(dataDirectory: string): Promise<Result<Reached & { readonly isLive: boolean }>> {
+  for (const endMs = performance.now() + SHARE_TIMEOUT_MS; ; await sleep(LOOK_MS)) {
+    const client = await connectToConsole(dataDirectory)
+    if (client !== null) return ok({ client, isLive: true, release: () => Promise.resolve(client.close()) })
+    const opened = await openHere({ dataDirectory, onlyHosts: true, onlyRecords: true, log: QUIET, notify: () => undefined })
+    if (opened.ok) return ok({ ...opened.value, isLive: false })
+    if (opened.error.code !== 'in-use' || performance.now() > endMs) return opened
   }
 }
 

@@ -1,7 +1,9 @@
 /** The commands, their options and their help. */
 import { Command, CommanderError } from 'commander'
+import { listCommands } from './alerts/lists'
 import { checkCommand } from './check/check-command'
 import { clusterCommand, type ClusterCommandOptions } from './cluster-command'
+import { completionCommand } from './completion'
 import { dataCommand } from './data/data-command'
 import { EXIT, EXIT_CODES_HELP } from './exit-codes'
 import { dataOption, type Finish } from './fault-command'
@@ -74,12 +76,14 @@ export async function runProgram(argv: readonly string[], options: ProgramOption
     .addHelpText('after', `
 Examples:
   $ quorate observe etcd://127.0.0.1:2379
+  $ quorate incidents --since 2h
   $ quorate cluster up
   $ quorate data put greeting hello
   $ quorate serve --port 8123
 
 Every command has its own --help.
 ${EXIT_CODES_HELP}`)
+  for (const each of [...listCommands(options.dataDirectory, finish), completionCommand(program, finish)]) program.addCommand(each)
   adopt(program, options)
   try {
     await program.parseAsync([...argv], { from: 'user' })

@@ -11,6 +11,23 @@ export function parseMilliseconds(text: string): Parsed {
   return ok(Number(match[1]) * (match[2] === 's' ? 1000 : 1))
 }
 
+const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 }
+const SPAN_PART = /(\d{1,9}(?:\.\d+)?)(ms|min|[smhdw])/gy
+
+/** "90s", "30m", "1h30m", "7d", in milliseconds. */
+export function parseSpan(text: string): Parsed {
+  const ms = Math.round([...text.matchAll(SPAN_PART)].reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNIT_MS[unit] ?? 0), 0))
+  return ms > 0 && text.replace(SPAN_PART, '') === '' ? ok(ms) : wrong('span of time', text, '30m, 2h or 7d')
+}
+
+/** "3h" from now, or "2030-01-31T13:00": local time, unless it names a zone. */
+export function parseStart(text: string, nowMs: number): Parsed {
+  const span = parseSpan(text)
+  if (span.ok) return ok(nowMs + span.value)
+  const atMs = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d/.test(text) ? Date.parse(text.replace(' ', 'T')) : NaN
+  return atMs >= 0 ? ok(atMs) : wrong('time', text, '3h or 2030-01-31T13:00')
+}
+
 /** "0.1" or "10%". */
 export function parseShare(text: string): Parsed {
   const match = /^(\d+(?:\.\d+)?)(%)?$/.exec(text)

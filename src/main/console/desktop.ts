@@ -6,6 +6,7 @@ import * as v from 'valibot'
 import { fail, ok, type Result } from '../../core/base'
 import type { FromHost, ToHost } from '../../contract/host'
 import type { SecretStore } from '../../contract/ports'
+import { RECEIVER_LIMITS } from '../../contract/receivers'
 import type { AgentExit, ForkAgent, ForkedProcess } from './hosts'
 
 /** What is used of Electron's MessagePortMain. */
@@ -32,6 +33,7 @@ const fromHostSchema = v.variant('kind', [
   v.object({ kind: v.literal('agent-exit'), id, exitCode: v.number() }),
   v.object({ kind: v.literal('sealed'), id, sealed: v.nullable(v.string()) }),
   v.object({ kind: v.literal('unsealed'), id, text: v.nullable(v.string()) }),
+  v.object({ kind: v.literal('consent'), id, isGiven: v.boolean() }),
   v.object({ kind: v.literal('stop') }),
 ])
 
@@ -107,28 +109,37 @@ const overPort = (pid: number, port: Port, whenEnded: (listener: (exit: AgentExi
 /** Electron's main process answers at once or is gone; a keyring may ask its user first. */
 const SECRET_TIMEOUT_MS = 60_000
 
-/** The system's secret store. What is not answered in time counts as not kept. */
-export function desktopSecrets(desktop: Desktop): SecretStore {
-  const waiting = new Map<number, (text: string | null) => void>()
+/** Returns a function that asks the desktop and waits for an answer of one of these kinds. The answer is null if it does not come in time. */
+function asker(desktop: Desktop, kinds: readonly FromHost['kind'][], timeoutMs: number): (question: (id: number) => ToHost) => Promise<FromHost | null> {
+  const waiting = new Map<number, (answer: FromHost) => void>()
   let sequence = 0
   desktop.onMessage((message) => {
-    if (message.kind === 'sealed') waiting.get(message.id)?.(message.sealed)
-    else if (message.kind === 'unsealed') waiting.get(message.id)?.(message.text)
+    if (kinds.includes(message.kind) && 'id' in message) waiting.get(message.id)?.(message)
   })
-  const ask = (send: (id: number) => void): Promise<string | null> =>
-    new Promise((resolve) => {
-      const id = (sequence += 1)
-      const settle = (text: string | null): void => {
-        clearTimeout(timer)
-        waiting.delete(id)
-        resolve(text)
-      }
-      const timer = setTimeout(() => settle(null), SECRET_TIMEOUT_MS)
-      waiting.set(id, settle)
-      send(id)
-    })
+  return (question) => new Promise((resolve) => {
+    const id = (sequence += 1)
+    const settle = (answer: FromHost | null): void => {
+      clearTimeout(timer)
+      waiting.delete(id)
+      resolve(answer)
+    }
+    const timer = setTimeout(() => settle(null), timeoutMs)
+    waiting.set(id, settle)
+    desktop.post(question(id))
+  })
+}
+
+/** The system's secret store. What is not answered in time counts as not kept. */
+export function desktopSecrets(desktop: Desktop): SecretStore {
+  const ask = asker(desktop, ['sealed', 'unsealed'], SECRET_TIMEOUT_MS)
   return {
-    seal: (text) => ask((id) => desktop.post({ kind: 'seal', id, text })),
-    unseal: (sealed) => ask((id) => desktop.post({ kind: 'unseal', id, sealed })),
+    seal: (text) => ask((id) => ({ kind: 'seal', id, text })).then((answer) => (answer?.kind === 'sealed' ? answer.sealed : null)),
+    unseal: (sealed) => ask((id) => ({ kind: 'unseal', id, sealed })).then((answer) => (answer?.kind === 'unsealed' ? answer.text : null)),
   }
+}
+
+/** Asks in a dialog of the system, which no page can answer. No answer is a no. */
+export function desktopConsent(desktop: Desktop): (line: string) => Promise<boolean> {
+  const ask = asker(desktop, ['consent'], RECEIVER_LIMITS.consentTimeoutMs)
+  return (line) => ask((id) => ({ kind: 'may-run', id, line })).then((answer) => answer?.kind === 'consent' && answer.isGiven)
 }

@@ -34,6 +34,10 @@ export interface ConsoleOptions {
   readonly onlyHosts?: boolean
   /** Clusters on other hosts are observed as they are: members that are down stay down. */
   readonly onlyLooks?: boolean
+  /** Opens what was recorded and set, and nothing else: no cluster is started or asked, no alert begins, ends or is sent. */
+  readonly onlyRecords?: boolean
+  /** Asks a person, outside of any page, whether a command may get alerts. Without it only the command line adds one. */
+  readonly mayRun?: (line: string) => Promise<boolean>
   readonly log: Log
   /** Console clock, milliseconds since 1970. */
   readonly nowMs: () => number

@@ -15,7 +15,7 @@ import { hostIssuesOf, samplesOfLag, say, type HostWord, type Sample, type Sente
 import type { Handlers } from '../../wire/handlers'
 import { Backfill, type BackfillOptions } from './backfill'
 import { recordedEvent, type NewEvent } from './events'
-import { Health, type AlertPersistence, type AlertTransition, type KeptList } from './health'
+import { Health, Receivers, type AlertPersistence, type AlertTransition, type KeptList } from './health'
 import { historyHandlers, openHistory, type History } from './history'
 import { Incidents, type Scene } from './incidents'
 import type { Settled } from './live'
@@ -28,7 +28,7 @@ export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thre
   readonly notices: Notices
   readonly settings: () => Settings
   /** Opens what the user has set about alerts. */
-  readonly kept: (name: 'alert-rules' | 'silences') => KeptList
+  readonly kept: (name: 'alert-rules' | 'silences' | 'receivers') => KeptList
   readonly cluster: (clusterId: string) => ClusterInfo | null
   readonly lab: (clusterId: string) => Scene['lab']
   /** What the hosts of a cluster say. */
@@ -48,6 +48,7 @@ export class Recorder {
   readonly handlers: Handlers<typeof historyContract & typeof healthContract & typeof silencesContract & typeof incidentsContract>
   readonly health: Health
   readonly incidents: Incidents
+  readonly receivers: Receivers
   private readonly given: RecorderOptions
   private readonly history: History | null
   private readonly backfill: Backfill | null
@@ -67,6 +68,7 @@ export class Recorder {
     })
     this.incidents = this.openIncidents()
     this.handlers = { ...historyHandlers(this.history), ...this.health.handlers, ...this.incidents.handlers }
+    this.receivers = this.openReceivers()
     this.history?.setRetention(given.settings().retentionDays)
     this.history?.onStatus(() => this.tellStatus())
     this.tellStatus()
@@ -107,6 +109,7 @@ export class Recorder {
   forget(clusterId: string): void {
     this.health.forget(clusterId)
     this.incidents.forget(clusterId)
+    this.receivers.forget(clusterId)
     this.backfill?.forget(clusterId)
     this.history?.forget(clusterId)
   }
@@ -127,8 +130,21 @@ export class Recorder {
   }
 
   close(): void {
+    this.receivers.close()
     this.backfill?.close()
     this.history?.close()
+  }
+
+  private openReceivers(): Receivers {
+    const { kept, notices, cluster, options: { secrets, nowMs, onlyRecords, mayRun = () => Promise.resolve(false) } } = this.given
+    const receivers = new Receivers({
+      kept: kept('receivers'), secrets, nowMs, mayRun, nameOf: (clusterId) => cluster(clusterId)?.name ?? null,
+      onFailure: ({ id, name }, reason) => (reason === null ? notices.withdraw(`receiver-${id}`) : notices.raise(`receiver-${id}`, 'warning', 'notice.receiver-fails', { name, reason })),
+    })
+    if (onlyRecords === true) return receivers
+    this.health.onChange(() => receivers.follow(this.health.open()))
+    receivers.follow(this.health.open())
+    return receivers
   }
 
   private open(): History | null {

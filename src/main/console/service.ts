@@ -20,7 +20,7 @@ import { openAllowedCommands } from './allowed-commands'
 import { badgeOf } from './badge'
 import { clusterHandlers } from './cluster-handlers'
 import { openCommandSocket, type CommandSocket } from './command-socket'
-import { openDataDirectory, openDocument, UnreadableFile, type DataDirectory, type DataDirectoryCode } from './data-directory'
+import { BRIEF_HOLDER, openDataDirectory, openDocument, UnreadableFile, type DataDirectory, type DataDirectoryCode } from './data-directory'
 import { Engines } from './engines'
 import { consoleEvent, endedEvent, GAP_TOLD_FROM_MS, operationEvents } from './events'
 import { hostHandlers } from './host-handlers'
@@ -47,7 +47,7 @@ const STOP_TIMEOUT_MS = 4_500
 
 /** Usable as soon as it is there: nodes start and endpoints are asked meanwhile. */
 export async function createConsole(options: ConsoleOptions): Promise<Result<ConsoleService, DataDirectoryCode>> {
-  const holder = options.transport === 'desktop' ? 'the Quorate window' : options.onlyHosts === true ? 'a quorate command' : 'quorate serve'
+  const holder = options.onlyRecords === true ? BRIEF_HOLDER : options.transport === 'desktop' ? 'the Quorate window' : options.onlyHosts === true ? 'a quorate command' : 'quorate serve'
   const directory = await openDataDirectory(options.dataDirectory, holder, options.nowMs)
   if (!directory.ok) return directory
   try {
@@ -137,6 +137,7 @@ export class ConsoleService {
   }
 
   async start(): Promise<void> {
+    if (this.options.onlyRecords === true) return this.usedHosts.close()
     const found = await this.sandbox.load()
     const { registry, sandbox, notices } = this
     for (const file of found.files) {
@@ -175,12 +176,12 @@ export class ConsoleService {
     this.live.expected(clusterId, inZones(this.sandbox.expected(clusterId), this.settings.get().zones))
   }
 
-  /** Serves one window on this channel until it closes. */
-  connect(channel: Channel): void {
+  /** Serves one window or command on this channel until it closes. */
+  connect(channel: Channel, from: 'window' | 'terminal' = 'window'): void {
     if (this.stopping) return channel.close()
     this.channels.add(channel)
     channel.onClose(() => this.channels.delete(channel))
-    serveChannel(channel, consoleContract, this.handlers, { log: this.options.log })
+    serveChannel(channel, consoleContract, { ...this.handlers, ...(from === 'terminal' && this.recorder.receivers.terminalHandlers) }, { log: this.options.log })
   }
 
   /** Ends every process it started and closes the database, within five seconds. May be called more than once. */
@@ -197,7 +198,7 @@ export class ConsoleService {
     this.live.close()
     this.engines.close()
     this.usedHosts.close()
-    recorder.event(consoleEvent('console-stopped', 'event.console-stopped', { atMs: options.nowMs(), clusterId: null }))
+    if (options.onlyRecords !== true) recorder.event(consoleEvent('console-stopped', 'event.console-stopped', { atMs: options.nowMs(), clusterId: null }))
     const timer = new Promise<void>((resolve) => void setTimeout(resolve, STOP_TIMEOUT_MS).unref())
     await Promise.race([this.sandbox.close(), timer])
     this.hosts.close()
@@ -219,7 +220,7 @@ export class ConsoleService {
   /** For the command line. Without it the window works all the same. */
   private async listenForCommands(): Promise<void> {
     const { options, directory } = this
-    const opened = await openCommandSocket({ dataDirectory: directory.path, version: options.version, serve: (channel) => this.connect(channel) })
+    const opened = await openCommandSocket({ dataDirectory: directory.path, version: options.version, serve: (channel) => this.connect(channel, 'terminal') })
     if (opened.ok) this.commandSocket = opened.value
     else options.log.warn(`${opened.error.message} ${opened.error.hint ?? ''}`)
   }
@@ -390,6 +391,7 @@ export class ConsoleService {
       ...hostHandlers({ desk: this.desk, ways: this.ways, used: this.usedHosts }),
       ...engines.handlers,
       ...recorder.handlers,
+      ...recorder.receivers.handlers,
       ...systemHandlers({ notices, settings, statuses, status: () => this.status() }),
     }
   }

@@ -2,7 +2,7 @@
 import type { FromHost } from '../../contract/host'
 import type { Log } from '../../contract/ports'
 import { portChannel } from '../../wire/channel'
-import { desktopOver, desktopSecrets, utilityProcesses, type Desktop, type ParentPort } from './desktop'
+import { desktopConsent, desktopOver, desktopSecrets, utilityProcesses, type Desktop, type ParentPort } from './desktop'
 import { createConsole, type ConsoleService } from './service'
 
 type Configuration = Extract<FromHost, { kind: 'configure' }>
@@ -39,7 +39,7 @@ async function open(configuration: Configuration, desktop: Desktop): Promise<Con
     dataDirectory, version, nativeBinding, firstCluster, log,
     transport: 'desktop',
     forkAgent: utilityProcesses(desktop), programs: import.meta.dirname,
-    secrets: desktopSecrets(desktop),
+    secrets: desktopSecrets(desktop), mayRun: desktopConsent(desktop),
     nowMs: Date.now,
     notify: (notification) => desktop.post({ kind: 'notify', ...notification }),
     onBadge: (badge) => desktop.post({ kind: 'badge', ...badge }),

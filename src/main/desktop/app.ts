@@ -44,6 +44,7 @@ export class Desktop {
         notify: (notice) => notify(notice, () => this.show(notice.clusterId, notice.incidentId), settings.log),
         badge: ({ firing }) => void app.setBadgeCount(firing),
         theme: (theme) => this.#setTheme(theme),
+        mayRun: (line) => this.#mayRun(line),
         gaveUp: (reason) => void this.#ask(this.#words.consoleGone, reason ?? this.#words.consoleGoneDetail, () => this.#console.startAgain()),
       },
       settings.log,
@@ -96,6 +97,12 @@ export class Desktop {
     const { response } = await dialog.showMessageBox({ type: 'error', title: 'Quorate', message, detail, buttons, defaultId: 0, cancelId: 1 })
     if (response === 0) onStartAgain()
     else app.quit()
+  }
+
+  async #mayRun(line: string): Promise<boolean> {
+    const { mayRun, mayRunDetail, refuse, allow } = this.#words
+    const { response } = await dialog.showMessageBox({ type: 'warning', title: 'Quorate', message: mayRun, detail: `${line}\n\n${mayRunDetail}`, buttons: [refuse, allow], defaultId: 0, cancelId: 0 })
+    return response === 1
   }
 
   /** Holds the end back until the service has stopped its clusters, or has had its time. */

@@ -28,6 +28,7 @@ export interface ConsoleEvents {
   notify(notice: Extract<ToHost, { kind: 'notify' }>): void
   badge(figures: Extract<ToHost, { kind: 'badge' }>): void
   theme(theme: 'system' | 'light' | 'dark'): void
+  mayRun(line: string): Promise<boolean>
   /** It could not start, or ended again and again; it is not started any more. */
   gaveUp(reason: string | null): void
 }
@@ -93,6 +94,9 @@ export class ConsoleProcess {
         break
       case 'unseal':
         this.#post(child, { kind: 'unsealed', id: message.id, text: unseal(message.sealed, this.#log) })
+        break
+      case 'may-run':
+        void this.#events.mayRun(message.line).then((isGiven) => this.#post(child, { kind: 'consent', id: message.id, isGiven }))
         break
       case 'notify':
         if (this.#ready) this.#events.notify(message)

@@ -9,6 +9,7 @@ const EN = {
   consoleGone: 'The service behind the window does not run.',
   consoleGoneDetail: 'The file desktop.log in the data folder says more. Recorded history is kept.',
   startAgain: 'Start again',
+  mayRun: 'Run this command for each alert?', mayRunDetail: 'It runs on this computer with your rights. Allow it only if you have just entered it.', refuse: 'Do not allow', allow: 'Allow',
 } as const
 type Words = { readonly [Key in keyof typeof EN]: string }
 
@@ -22,6 +23,7 @@ const ZH: Words = {
   consoleGone: '窗口背后的服务没有运行。',
   consoleGoneDetail: '数据文件夹中的 desktop.log 有更多信息。已记录的历史不受影响。',
   startAgain: '重新启动',
+  mayRun: '每条告警都运行此命令？', mayRunDetail: '它将以你的权限在本机运行。仅当这是你刚刚输入的命令时才允许。', refuse: '不允许', allow: '允许',
 }
 
 export const wordsFor = (locale: string): Words => (locale.toLowerCase().startsWith('zh') ? ZH : EN)

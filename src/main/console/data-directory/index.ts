@@ -1,2 +1,3 @@
 export { openDocument, UnreadableFile } from './document'
 export { openDataDirectory, type DataDirectory, type DataDirectoryCode } from './data-directory'
+export { BRIEF_HOLDER } from './lock'

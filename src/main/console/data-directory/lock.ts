@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto'
 import { linkSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import path from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import * as v from 'valibot'
 import type { Failure, Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
@@ -13,6 +14,10 @@ import { bootMark, isAlive, startMark } from './process-identity'
 
 const FILE = 'console.lock'
 const ATTEMPTS_MAX = 5
+/** This holder is gone in a moment, and is waited for: a look at the records must not keep a console from starting. */
+export const BRIEF_HOLDER = 'a quorate command that reads the records'
+const BRIEF_MS_MAX = 15_000
+const BRIEF_LOOK_MS = 20
 
 export interface LockTiming {
   /** The holder touches its lock this often. */
@@ -37,10 +42,12 @@ export interface Lock {
   release(): void
 }
 
-/** Answers at once, except where only touches can tell whether the holder lives. */
+/** Answers at once, except for a brief holder, and where only touches can tell whether the holder lives. */
 export async function takeLock(directory: string, what: string, nowMs: () => number, timing: LockTiming = TIMING): Promise<Result<Lock, 'in-use'>> {
   const file = path.join(directory, FILE)
   const mine: Holder = { pid: process.pid, mark: startMark(process.pid), boot: bootMark(), host: hostname(), what, atMs: nowMs() }
+  const isBrief = (holder?: Holder | null): boolean => holder?.what === BRIEF_HOLDER && isRunningHere(holder) === true
+  for (const endMs = performance.now() + BRIEF_MS_MAX; isBrief(read(file)?.holder) && performance.now() < endMs;) await sleep(BRIEF_LOOK_MS)
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
     if (claim(file, mine)) return ok(hold(file, mine, timing.touchEveryMs))
     const found = read(file)

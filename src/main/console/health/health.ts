@@ -84,7 +84,7 @@ export class Health {
     },
     'health.rules': ({ clusterId = null }) => this.refuse(clusterId) ?? ok([...this.rules.of(clusterId).values()]),
     'health.setRule': ({ clusterId = null, code, ...change }) => this.refuse(clusterId) ?? this.rules.change(clusterId, code, change),
-    'health.resetRule': ({ clusterId = null, code }) => this.refuse(clusterId) ?? this.rules.change(clusterId, code, {}),
+    'health.resetRule': ({ clusterId = null, code }) => this.refuse(clusterId) ?? this.rules.change(clusterId, code, null),
     'health.ruleSet': ({ clusterId }) => ok(this.rules.setOf(clusterId)),
     'health.useRuleSet': ({ clusterId, set }) => this.refuse(clusterId) ?? this.rules.useSet(clusterId, set),
     'silences.list': () => ok(this.silences.list()),
@@ -201,7 +201,7 @@ export class Health {
     return ids.map((id) => ({ id, name: known.find((each) => each.id === id)?.name ?? id }))
   }
 
-  private about({ clusterId, code, nodeId, peerId, nodeIds }: HealthIssue & { readonly nodeIds?: readonly string[] }): Pick<AlertState, 'members' | 'silencedUntilMs'> {
+  private about({ clusterId, code, nodeId, peerId, nodeIds }: HealthIssue): Pick<AlertState, 'members' | 'silencedUntilMs'> {
     const members = this.named(clusterId, nodeIds ?? [nodeId, peerId].filter((id) => id !== undefined))
     return { members, silencedUntilMs: quietUntilMs(this.inForce, { clusterId, code, nodeId: nodeId ?? null, peerId: peerId ?? null, members }) }
   }

@@ -1,2 +1,3 @@
 export { Health, type AlertPersistence, type AlertTransition } from './health'
 export type { KeptList } from './kept-list'
+export { Receivers } from './receivers/receivers'

@@ -4,7 +4,7 @@
  */
 import * as v from 'valibot'
 import type { CommonErrorCode } from '../../../contract/define'
-import { RULE_SET_NAMES, ruleFields, type AlertRule, type RuleChange, type RuleSetName } from '../../../contract/health'
+import { RULE_SET_NAMES, ruleFields, type AlertRule, type RuleSetName } from '../../../contract/health'
 import { fail, type Result } from '../../../core/base'
 import { readList, writeList, type KeptList } from './kept-list'
 import { RULE_SETS } from './rule-sets'
@@ -57,11 +57,11 @@ export class RuleBook {
     return this.keep([...this.without(clusterId, undefined), ...(set === null ? [] : [{ clusterId, set }])])
   }
 
-  /** Fields that are left out follow the layers below again. */
-  change(clusterId: string | null, code: string, change: Partial<RuleChange>): Result<null, CommonErrorCode> {
+  /** With null the rule follows the layers below again. */
+  change(clusterId: string | null, code: string, change: Partial<Entry> | null): Result<null, CommonErrorCode> {
     const below = this.inherited(clusterId).find((each) => each.code === code)
     if (below === undefined) return noSuchRule(code)
-    const own = differences(below, changed(below, change))
+    const own = change === null ? [] : differences(below, changed(this.of(clusterId).get(code) ?? below, change))
     return this.keep([...this.without(clusterId, code), ...(own.length === 0 ? [] : [{ clusterId, code, ...Object.fromEntries(own) }])])
   }
 

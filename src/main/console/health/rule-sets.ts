@@ -19,4 +19,11 @@ export const RULE_SETS: Readonly<Record<string, ReturnType<typeof row>>> = {
   'high-latency': row({ limit: 50, pendingForMs: 5_000 }, { limit: 150, pendingForMs: 10_000 }, { limit: 500, pendingForMs: 30_000 }),
   'replication-lag': limits(1_000, 2_000, 10_000),
   'host-clock': limits(250, 500, 1_000),
+  'clock-offset': limits(500, 1_000, 2_000),
+  'leader-changes': limits(5, 4, 8),
+  // Beside a long round trip, a slow flush weighs less.
+  'slow-disk': row({ limit: 100 }, { limit: 100, pendingForMs: 5_000 }, { limit: 250, pendingForMs: 15_000 }),
+  // Work on distant members takes longer to arrange.
+  quota: limits(0.9, 0.8, 0.75),
+  'certificate-expiry': limits(7, 14, 30),
 }

@@ -5,7 +5,7 @@ import { useField } from './field-context'
 
 const model = defineModel<string>({ required: true })
 withDefaults(
-  defineProps<{ label?: string; type?: 'text' | 'password' | 'search'; placeholder?: string; mono?: boolean; rows?: number; autocomplete?: string; maxlength?: number }>(),
+  defineProps<{ label?: string; type?: 'text' | 'password' | 'search' | 'datetime-local'; placeholder?: string; mono?: boolean; rows?: number; autocomplete?: string; maxlength?: number }>(),
   { type: 'text', autocomplete: 'off' },
 )
 defineEmits<{ enter: [] }>()

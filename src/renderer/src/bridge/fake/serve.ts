@@ -181,6 +181,7 @@ function pastHandlers(world: World): Some {
       return ok(null)
     },
     'silences.watch': (_input, sink) => world.watch(sink, () => world.silences),
+    'receivers.watch': (_input, sink) => world.watch(sink, () => []),
     'health.ruleSet': () => ok(null),
     'health.rules': () => ok([]),
     'health.watch': (_input, sink) => world.watch(sink, () => world.alerts(null, Date.now()).map((alert) => ({ ...alert, seenAtMs: 0 }))),

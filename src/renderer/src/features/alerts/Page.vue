@@ -12,7 +12,7 @@ import { useSandbox } from '../../composables/sandbox/useSandbox'
 import { EmptyState, FailureNotice, LoadingState, Tabs } from '../../ui'
 import AlertCard from './AlertCard.vue'
 import RuleTable from './RuleTable.vue'
-import { useClusterAlerts, useRules } from './useClusterAlerts'
+import { useClusterAlerts } from './useClusterAlerts'
 
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
@@ -20,7 +20,6 @@ const tellFailure = useFailure()
 const time = useTime()
 const derivation = useDerivation(() => props.clusterId)
 const alerts = useClusterAlerts(props.clusterId)
-const rules = useRules()
 const sandbox = useSandbox(props.clusterId)
 const clusters = useClusters()
 const info = computed(() => clusters.byId(props.clusterId))
@@ -64,9 +63,7 @@ const shown = computed<readonly { readonly id: string; readonly alerts: readonly
       </template>
       <template #rules>
         <div class="list">
-          <FailureNotice v-if="rules.failure.value" :words="tellFailure(rules.failure.value)" :title="t('alerts.unavailable')" />
-          <LoadingState v-else-if="rules.rules.value === null" />
-          <RuleTable v-else :rules="rules.rules.value" :disabled="!time.isLive" @set="rules.set" />
+          <RuleTable :cluster-id="clusterId" />
         </div>
       </template>
     </Tabs>

@@ -1,53 +1,85 @@
 <script setup lang="ts">
-/** When a condition becomes an alert. Each change is saved at once. */
+/** When a condition becomes an alert: in this cluster, or by default in all. */
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { AlertRule } from '../../../../contract/health'
-import { NumberInput, Switch } from '../../ui'
-import { draftOf, ruleOf, type RuleDraft } from './model'
+import { Undo2 } from 'lucide-vue-next'
+import { RULE_SET_NAMES, type AlertRule } from '../../../../contract/health'
+import { useFailure, useTime } from '../../composables'
+import { FailureNotice, IconButton, LoadingState, NumberInput, Panel, Segmented, Switch } from '../../ui'
+import { useRules } from './useRules'
 
-defineProps<{ rules: readonly AlertRule[]; disabled: boolean }>()
-const emit = defineEmits<{ set: [rule: ReturnType<typeof ruleOf>] }>()
+const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
+const [time, tellFailure] = [useTime(), useFailure()]
 const DURATION_SECONDS_MAX = 24 * 3600
+const DURATIONS = ['pendingForMs', 'resolveAfterMs'] as const
 
-function change(rule: AlertRule, part: Partial<RuleDraft>): void {
-  emit('set', ruleOf(rule.code, { ...draftOf(rule), ...part }, rule.limit?.unit ?? null))
-}
-const unitText = (unit: 'ms' | 'share' | 'entries' | 'days' | 'changes'): string => (unit === 'share' ? '%' : unit === 'ms' ? 'ms' : t(`alerts.${unit}`))
+const scope = ref<'cluster' | 'all'>('cluster')
+const { rules, set, failure, change, reset, useSet } = useRules(() => (scope.value === 'all' ? null : props.clusterId))
+const scopes = computed(() => (['cluster', 'all'] as const).map((value) => ({ value, text: t(`rules.scopes.${value}`) })))
+const sets = computed(() => (['none', ...RULE_SET_NAMES] as const).map((value) => ({ value, text: t(`rules.sets.${value}`) })))
+const disabled = computed(() => !time.isLive)
+
+const labelOf = ({ code }: AlertRule, column: string): string => `${t(`alerts.codes.${code}`)}: ${t(`rules.columns.${column}`)}`
+/** Shares are edited in per cent. */
+const scaleOf = ({ limit }: AlertRule): number => (limit?.unit === 'share' ? 100 : 1)
 </script>
 
 <template>
-  <div class="scroll">
-    <table>
-      <caption class="visually-hidden">{{ t('alerts.rules') }}</caption>
-      <thead><tr><th v-for="column of ['condition', 'enabled', 'limit', 'pendingFor', 'resolveAfter', 'notify']" :key="column" scope="col">{{ t(`alerts.columns.${column}`) }}</th></tr></thead>
-      <tbody>
-        <tr v-for="rule of rules" :key="rule.code" :class="{ off: !rule.enabled }">
-          <th scope="row">{{ t(`alerts.codes.${rule.code}`) }}<small>{{ t(`alerts.codeHints.${rule.code}`) }}</small></th>
-          <td><Switch :model-value="rule.enabled" :label="t('alerts.columns.enabled')" :disabled="disabled" @update:model-value="change(rule, { enabled: $event })" /></td>
-          <td>
-            <NumberInput v-if="rule.limit" :model-value="draftOf(rule).limit ?? 0" :label="t('alerts.columns.limit')" :min="0" :unit="unitText(rule.limit.unit)" :disabled="disabled" @update:model-value="change(rule, { limit: $event })" />
-            <span v-else class="faint">–</span>
-          </td>
-          <td><NumberInput :model-value="draftOf(rule).pendingForSeconds" :label="t('alerts.columns.pendingFor')" :min="0" :max="DURATION_SECONDS_MAX" unit="s" :disabled="disabled" @update:model-value="change(rule, { pendingForSeconds: $event })" /></td>
-          <td><NumberInput :model-value="draftOf(rule).resolveAfterSeconds" :label="t('alerts.columns.resolveAfter')" :min="0" :max="DURATION_SECONDS_MAX" unit="s" :disabled="disabled" @update:model-value="change(rule, { resolveAfterSeconds: $event })" /></td>
-          <td><Switch :model-value="rule.notify" :label="t('alerts.columns.notify')" :disabled="disabled" @update:model-value="change(rule, { notify: $event })" /></td>
-        </tr>
-      </tbody>
-    </table>
-    <p class="faint">{{ t('alerts.rulesHint') }}</p>
-  </div>
+  <Panel :heading="t('rules.title')">
+    <template #tools><Segmented v-model="scope" :label="t('rules.scope')" :options="scopes" /></template>
+    <div class="sets">
+      <Segmented v-if="scope === 'cluster'" :model-value="set ?? 'none'" :label="t('rules.set')" :options="sets" :disabled="disabled" @update:model-value="useSet(clusterId, $event === 'none' ? null : $event)" />
+      <small>{{ t(`rules.hints.${disabled ? 'past' : scope === 'all' ? 'all' : set ?? 'none'}`) }}</small>
+    </div>
+    <FailureNotice v-if="failure" :words="tellFailure(failure)" :title="t('rules.unavailable')" />
+    <LoadingState v-else-if="rules === null" />
+    <div v-else class="scroll">
+      <table :aria-label="t('rules.title')">
+        <thead>
+          <tr>
+            <th v-for="column of ['condition', 'enabled', 'limit', ...DURATIONS, 'notify']" :key="column" scope="col">{{ t(`rules.columns.${column}`) }}</th>
+            <th scope="col"><span class="visually-hidden">{{ t('rules.columns.reset') }}</span></th>
+          </tr>
+        </thead>
+        <tbody>
+          <tr v-for="rule of rules" :key="rule.code" :class="{ off: !rule.enabled }">
+            <th scope="row">{{ t(`alerts.codes.${rule.code}`) }}<small>{{ t(`alerts.codeHints.${rule.code}`) }}</small></th>
+            <td><Switch :model-value="rule.enabled" :label="labelOf(rule, 'enabled')" :disabled="disabled" @update:model-value="change(rule.code, { enabled: $event })" /></td>
+            <td class="limit">
+              <NumberInput
+                v-if="rule.limit" :model-value="Math.round(rule.limit.value * scaleOf(rule) * 1000) / 1000" :label="labelOf(rule, 'limit')" :min="0" :max="rule.limit.unit === 'share' ? 100 : undefined"
+                :unit="t(`rules.units.${rule.limit.unit}`)" :disabled="disabled" @update:model-value="change(rule.code, { limit: $event / scaleOf(rule) })"
+              />
+            </td>
+            <td v-for="field of DURATIONS" :key="field" class="duration">
+              <NumberInput
+                :model-value="rule[field] / 1000" :label="labelOf(rule, field)" :min="0" :max="DURATION_SECONDS_MAX" :unit="t('ui.units.s')" :disabled="disabled"
+                @update:model-value="change(rule.code, { [field]: Math.round($event * 1000) })"
+              />
+            </td>
+            <td><Switch :model-value="rule.notify" :label="labelOf(rule, 'notify')" :disabled="disabled" @update:model-value="change(rule.code, { notify: $event })" /></td>
+            <td class="reset">
+              <IconButton v-if="rule.isChanged" size="s" :label="labelOf(rule, 'reset')" :disabled="disabled" @press="reset(rule.code)"><Undo2 :size="14" aria-hidden="true" /></IconButton>
+            </td>
+          </tr>
+        </tbody>
+      </table>
+    </div>
+  </Panel>
 </template>
 
 <style scoped>
-.scroll { overflow-x: auto; }
+.sets { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-1) var(--space-3); min-height: 28px; margin-bottom: var(--space-2); }
+.scroll { position: relative; overflow-x: auto; }
 table { width: 100%; }
-th, td { padding: var(--space-2) var(--space-3) var(--space-2) 0; border-bottom: 1px solid var(--line); text-align: left; vertical-align: middle; }
+th, td { padding: var(--space-1) var(--space-3) var(--space-1) 0; text-align: left; vertical-align: middle; }
+tbody tr { border-top: 1px solid var(--line); }
 thead th { white-space: nowrap; }
-tbody th { font-weight: var(--weight-medium); min-width: 200px; }
-small { display: block; }
-td { min-width: 90px; }
-td > * { max-width: 160px; }
+tbody th { width: 100%; min-width: 180px; font-weight: var(--weight-medium); }
+th small { display: block; }
+.limit > * { width: 168px; }
+.duration > * { width: 120px; }
+.reset { min-width: 28px; padding-right: 0; }
 .off th { color: var(--text-3); }
-.faint { margin-top: var(--space-2); font-size: var(--text-s); color: var(--text-3); }
 </style>

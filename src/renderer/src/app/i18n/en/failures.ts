@@ -9,6 +9,8 @@ export default {
 
   'name-taken': { text: 'A cluster has this name already.', hint: 'Choose another name.' },
   'name-needed': { text: 'Several clusters have members on this host.', hint: 'Name the one that is meant.' },
+  'needs-consent': { text: 'The command was not allowed.', hint: 'Add it in a terminal.' },
+  'not-delivered': { text: 'The message was not delivered.', hint: 'Check the receiver, then test it again.' },
   'too-few-hosts': { text: 'Too few of the hosts of this cluster were reached to take it up.', hint: 'More than half of them are needed. Look at the others, and try again.' },
   'name-mismatch': { text: 'The name given is not the name of the cluster.', hint: 'Enter the whole name of the cluster.' },
   'too-many': { text: 'The limit is reached.', hint: 'Remove what is no longer needed first.' },

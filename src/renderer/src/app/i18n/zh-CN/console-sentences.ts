@@ -97,6 +97,8 @@ export default {
   'notice.settings-set-aside': '设置无法读取，已另存为 {file}，现采用默认值。',
   'notice.alert-rules-set-aside': '告警规则无法读取，已另存为 {file}，现采用默认规则。',
   'notice.silences-set-aside': '静默列表无法读取，已另存为 {file}，现在没有任何静默。',
+  'notice.receivers-set-aside': '告警接收器列表无法读取，已另存为 {file}。请重新添加。',
+  'notice.receiver-fails': '告警无法送达 {name}。{reason}',
   'notice.engines-set-aside': '已接入集群的列表无法读取，已另存为 {file}。请重新接入。',
   'notice.sandbox-unreadable': '位于 {directory} 的集群无法读取，未作改动：{reason}',
   'notice.sandbox-not-started': '无法启动 {cluster}：{reason}',

@@ -11,6 +11,8 @@ export default {
 
   'name-taken': { text: '已有同名的集群。', hint: '请换一个名称。' },
   'name-needed': { text: '这台主机上有多个集群的成员。', hint: '请指明要接管的集群。' },
+  'needs-consent': { text: '该命令未获允许。', hint: '请在终端中添加。' },
+  'not-delivered': { text: '消息未能送达。', hint: '请检查接收器，然后重新测试。' },
   'too-few-hosts': { text: '可达的主机太少，无法接管该集群。', hint: '需要超过半数的主机。请检查其余主机后重试。' },
   'name-mismatch': { text: '输入的名称与集群名称不一致。', hint: '请完整输入集群的名称。' },
   'too-many': { text: '数量已达上限。', hint: '请先移除不再需要的项。' },

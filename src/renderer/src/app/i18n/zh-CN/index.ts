@@ -1,4 +1,5 @@
 import consoleSentences from './console-sentences'
+import alerting from './alerting'
 import failures from './failures'
 import hosts from './hosts'
 import options from './options'
@@ -9,4 +10,4 @@ import shell from './shell'
 import simulator from './simulator'
 import ui from './ui'
 
-export default { ui, shell, ...screens, ...pages, ...options, ...hosts, ...simulator, failures, sentences: { ...sentences, ...consoleSentences } }
+export default { ui, shell, ...screens, ...pages, ...alerting, ...options, ...hosts, ...simulator, failures, sentences: { ...sentences, ...consoleSentences } }

@@ -1,0 +1,150 @@
+import { once } from 'node:events'
+import { createServer, type ServerResponse } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { text } from 'node:stream/consumers'
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest'
+import type { AlertState } from '../../../../contract/health'
+import { ok } from '../../../../core/base'
+import { keptIn } from '../kept-list.fixture'
+import { deliver, DELIVERY_TIMEOUT_MS, notDelivered } from './deliver'
+import { letterOf } from './message'
+import { Outbox, OUTBOX_LIMITS } from './outbox'
+import { Receivers, type ReceiversPorts } from './receivers'
+
+const alert = (name: string, change: Partial<AlertState> = {}): AlertState => ({
+  id: name, clusterId: 'c1', issueKey: name, code: 'node-failed', severity: 'warning', phase: 'firing', nodeId: name, peerId: null, sinceMs: 0, firedAtMs: 2_000, resolvedAtMs: null, seenAtMs: 0,
+  by: [], sentence: { key: 'Dead.', parameters: {} }, cause: 'Why.', advice: 'Look.', acknowledged: null, silencedUntilMs: null, ...change,
+})
+const QUIET = { silencedUntilMs: 1 }
+const PATIENT = { timeout: 20_000 }
+afterEach(() => void vi.useRealTimers())
+
+describe('an outbox', () => {
+  function outboxOf(accepts: (line: string) => boolean = () => true, kept: ReturnType<Outbox['kept']> = []) {
+    vi.useFakeTimers({ now: 0 })
+    const [heard, triedAtMs]: [string[], number[]] = [[], []]
+    const outbox = new Outbox(kept, {
+      nowMs: Date.now, letterOf: (each) => letterOf(each, 'orders'), onRest: () => undefined,
+      send: (message) => {
+        const { status, commonLabels } = JSON.parse(message) as { status: string; commonLabels: { issue: string } }
+        const line = `${commonLabels.issue} ${status}`
+        triedAtMs.push(Date.now())
+        if (accepts(line)) heard.push(line)
+        return Promise.resolve(accepts(line) ? ok(null) : notDelivered('No.'))
+      },
+    })
+    const follow = async (...steps: AlertState[][]): Promise<void> => {
+      for (const open of steps) {
+        outbox.follow(open)
+        await vi.advanceTimersByTimeAsync(0)
+      }
+    }
+    return { outbox, heard, triedAtMs, follow }
+  }
+
+  test.each<[string, Partial<AlertState>[], string[]]>([
+    ['tells begin and end once', [{}, {}], ['n1 firing', 'n1 resolved']],
+    ['tells nothing that is pending or silenced', [{ phase: 'pending' }, QUIET], []],
+    ['tells what outlasts its silence', [QUIET, {}], ['n1 firing', 'n1 resolved']],
+    ['ends what was silenced after it was told', [{}, QUIET], ['n1 firing', 'n1 resolved']],
+    ['tells again what has become critical', [{}, { severity: 'critical' }, {}], ['n1 firing', 'n1 firing', 'n1 resolved']],
+  ])('%s', async (_name, changes, expected) => {
+    const { heard, follow, outbox } = outboxOf()
+    await follow(...changes.map((change) => [alert('n1', change)]), [])
+    expect([heard, outbox.kept()]).toEqual([expected, []])
+  })
+
+  test('retries ever more slowly, then gives up and says so', async () => {
+    const { outbox, triedAtMs, follow } = outboxOf(() => false)
+    await follow([alert('n1')], [alert('n1')])
+    await vi.runAllTimersAsync()
+    expect([triedAtMs.slice(0, 4), triedAtMs.length]).toEqual([[0, 1_000, 3_000, 7_000], OUTBOX_LIMITS.attemptsMax])
+    expect(outbox.state()).toMatchObject({ waiting: 0, givenUp: 1, failure: { reason: 'No.', retryAtMs: null } })
+  })
+
+  test('a refused message holds up no other, and the next console sends it in order', async () => {
+    const first = outboxOf((line) => line.startsWith('n2'))
+    const open = [alert('n1', { id: 'again' }), alert('n2')]
+    await first.follow([alert('n1')], open)
+    await vi.advanceTimersByTimeAsync(OUTBOX_LIMITS.retryFirstMs)
+    first.outbox.close()
+    const next = outboxOf(undefined, first.outbox.kept())
+    await next.follow(open)
+    expect([first.heard, next.heard]).toEqual([['n2 firing'], ['n1 firing', 'n1 resolved', 'n1 firing']])
+  })
+})
+
+function receiversOf(change: Partial<ReceiversPorts> = {}) {
+  const [files, failures] = [new Map<string, unknown[]>(), [] as (string | null)[]]
+  const receivers = new Receivers({
+    kept: keptIn(files)('receivers'), nowMs: () => 9_000, nameOf: () => 'orders', mayRun: () => Promise.resolve(false), onFailure: (_receiver, reason) => failures.push(reason),
+    secrets: { seal: (plain) => Promise.resolve(btoa(plain)), unseal: (sealed) => Promise.resolve(atob(sealed)) }, ...change,
+  })
+  onTestFinished(() => receivers.close())
+  return { receivers, files, failures }
+}
+
+async function serve(answer: (response: ServerResponse) => void) {
+  const got: { path: string | undefined; body: unknown }[] = []
+  const server = createServer((request, response) => void text(request).then((body) => {
+    got.push({ path: request.url, body: JSON.parse(body) })
+    answer(response)
+  }))
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => server.close().closeAllConnections())
+  return { got, target: { kind: 'webhook', url: `http://me:s3cret@127.0.0.1:${(server.address() as AddressInfo).port}/s3cret` } as const }
+}
+
+describe('a webhook', () => {
+  test('gets the alerts of its cluster as Alertmanager writes them, though its answers never end', async () => {
+    const { got, target } = await serve((response) => response.write('and so on'))
+    const { receivers } = receiversOf()
+    await receivers.handlers['receivers.add']({ clusterId: 'c1', target })
+    receivers.follow([alert('n2', { clusterId: 'c2' }), alert('n1')])
+    receivers.follow([])
+    await expect.poll(() => got.length, PATIENT).toBe(2)
+    const groupLabels = { alertname: 'node-failed', cluster_id: 'c1', issue: 'n1' }
+    const [labels, annotations] = [{ ...groupLabels, cluster: 'orders', member: 'n1', severity: 'warning' }, { summary: 'Dead.', description: 'Why. Look.' }]
+    expect(got.map(({ body }) => body)).toEqual([['firing', '0001-01-01T00:00:00Z'], ['resolved', '1970-01-01T00:00:09.000Z']].map(([status, endsAt]) => ({
+      version: '4', groupKey: '{}:{alertname="node-failed", cluster_id="c1", issue="n1"}', truncatedAlerts: 0, status, receiver: 'quorate', groupLabels, commonLabels: labels, commonAnnotations: annotations, externalURL: '',
+      alerts: [{ status, labels, annotations, startsAt: '1970-01-01T00:00:02.000Z', endsAt, generatorURL: '', fingerprint: expect.stringMatching(/^[\da-f]{16}$/) as unknown }],
+    })))
+  })
+
+  test('that redirects has failed, and its secret is in no file, list or failure', async () => {
+    const { got, target } = await serve((response) => response.writeHead(307, { location: '/elsewhere' }).end('s3cret'))
+    const { receivers: { handlers }, files, failures } = receiversOf()
+    const added = await handlers['receivers.add']({ clusterId: null, target })
+    const tested = await handlers['receivers.test']({ receiverId: added.ok ? added.value.id : '' })
+    expect([got.map(({ path }) => path), failures]).toEqual([['/s3cret'], ['The server answered with status 307.']])
+    expect(JSON.stringify([tested, [...files], handlers['receivers.list']()])).not.toContain('s3cret')
+    expect((await handlers['receivers.add']({ clusterId: null, target: { kind: 'webhook', url: 'file:///etc/passwd' } })).ok).toBe(false)
+  })
+})
+
+describe('a command', () => {
+  const run = (message: string, ...command: string[]) => deliver({ kind: 'command', command }, message, new AbortController().signal).then((delivery) => (delivery.ok ? 'done' : delivery.error.message))
+
+  test('is added by a page only after a person has said yes', async () => {
+    const wanted = { clusterId: null, target: { kind: 'command' as const, command: ['page', 'the boss'] } }
+    const { receivers, files } = receiversOf()
+    expect([await receivers.handlers['receivers.add'](wanted), files.size]).toMatchObject([{ error: { code: 'needs-consent' } }, 0])
+    const asking = receiversOf({ mayRun: (line) => Promise.resolve(line === "page 'the boss'") }).receivers
+    expect((await asking.handlers['receivers.add'](wanted)).ok).toBe(true)
+  })
+
+  test('reads the message as data, and no shell reads its arguments', async () => {
+    const hostile = '$(exit 1); `reboot` "'
+    expect(await run(hostile, 'grep', '-qxF', hostile)).toBe('done')
+    expect(await run('other', 'grep', '-qxF', hostile)).toBe('The program ended with exit code 1.')
+  })
+
+  test('that is missing, does not read or hangs harms nothing', async () => {
+    expect(await run('', '/no/such')).toBe('The program did not start (ENOENT).')
+    expect(await run('x'.repeat(1_000_000), 'true')).toBe('done')
+    vi.useFakeTimers()
+    const hanging = run('', 'sleep', '600')
+    vi.advanceTimersByTime(DELIVERY_TIMEOUT_MS)
+    expect(await hanging).toBe('There was no answer within 10 s.')
+  })
+})

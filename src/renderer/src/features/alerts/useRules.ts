@@ -1,0 +1,37 @@
+import { shallowRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { AlertRule, RuleChange, RuleSetName } from '../../../../contract/health'
+import { ok, type Failure, type Result } from '../../../../core/base'
+import { useConsole, useToasts } from '../../composables'
+
+/** The rules of a cluster, or with null the defaults of all. Each change is saved at once. */
+export function useRules(clusterId: () => string | null) {
+  const { t } = useI18n()
+  const [client, toasts] = [useConsole(), useToasts()]
+  const rules = shallowRef<readonly AlertRule[] | null>(null)
+  const set = shallowRef<RuleSetName | null>(null)
+  const failure = shallowRef<Failure | null>(null)
+  const scope = (id = clusterId()) => (id === null ? {} : { clusterId: id })
+
+  async function read(): Promise<void> {
+    const id = clusterId()
+    const [listed, chosen] = await Promise.all([client.call('health.rules', scope(id)), id === null ? ok(null) : client.call('health.ruleSet', { clusterId: id })])
+    if (id !== clusterId()) return
+    failure.value = listed.ok ? null : listed.error
+    if (listed.ok) rules.value = listed.value
+    if (chosen.ok) set.value = chosen.value
+  }
+  watch(clusterId, () => void read(), { immediate: true })
+
+  async function save(call: Promise<Result<null>>): Promise<void> {
+    const result = await call
+    if (!result.ok) toasts.fail(t('rules.notChanged'), result.error)
+    await read()
+  }
+  return {
+    rules, set, failure,
+    change: (code: string, part: Partial<RuleChange>) => save(client.call('health.setRule', { ...scope(), code, ...part })),
+    reset: (code: string) => save(client.call('health.resetRule', { ...scope(), code })),
+    useSet: (id: string, name: RuleSetName | null) => save(client.call('health.useRuleSet', { clusterId: id, set: name })),
+  }
+}
