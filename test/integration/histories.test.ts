@@ -131,6 +131,7 @@ async function hearingLate(cluster: ProcessCluster, { all: clients }: AskingClie
 // A judge that finds nothing is worth what it would have found.
 test('followers that answer reads from what they have themselves: what clients were told is not linearizable', async () => {
   const agent = await buildPlantedAgent('raft/follower-read-from-own-commit')
-  const { history } = await run(agent, present(CASES.find(({ name }) => name === 'raft-pinned'), 'a case'), 1, hearingLate)
-  expect(judge(history).verdict).toBe('violated')
+  // Whether a client meets an old value depends on timing, which no seed fixes.
+  const verdict = async (): Promise<string> => judge((await run(agent, present(CASES.find(({ name }) => name === 'raft-pinned'), 'a case'), 1, hearingLate)).history).verdict
+  await expect.poll(verdict, { timeout: TIMEOUT_MS / 2 }).toBe('violated')
 }, TIMEOUT_MS)

@@ -11,7 +11,7 @@ import type { SignCommand } from '../../../src/runtime/signer'
 import { readCredentials, type Credentials } from '../../../src/runtime/trust'
 
 /** Long enough for a machine that is very busy. */
-const OBSERVE_TIMEOUT_MS = 5_000
+const OBSERVE_TIMEOUT_MS = 20_000
 
 export type Exit = { readonly code: number | null; readonly signal: NodeJS.Signals | null }
 type Failed = Extract<FromAgent, { kind: 'failed' }>

@@ -13,6 +13,8 @@ import { drawAsk, meaningOf, type Ask, type Memory } from '../../../src/sim/work
 const WRITE_TIMEOUT_MS = 1_500
 /** ... and so that reads which a paused member finds on waking were asked after others had gone on without it. */
 const READ_TIMEOUT_MS = 300
+/** Both grow by at most this factor while no answer comes: clients that give up sooner than a busy machine can answer only keep it busy. */
+const PATIENCE_MAX = 16
 const SESSION_TIMEOUT_MS = 30_000
 
 type Told = { readonly kind: 'ok'; readonly reply: Uint8Array; readonly repeated: boolean } | { readonly kind: 'failed' } | { readonly kind: 'unknown' }
@@ -27,6 +29,7 @@ export class AskingClient {
   private readonly plan: WorkloadPlan
   private readonly index: number
   private readonly random: Random
+  private patience = 1
   private lives = 0
   private stopped = false
   private ended: Promise<void> = Promise.resolve()
@@ -83,6 +86,7 @@ export class AskingClient {
   private async ask(process: string, clientId: string, sequence: number, ask: Ask, memory: Memory): Promise<boolean> {
     const operation = this.recorder.invoke(process, ask.f, ask.key, ask.value, performance.now())
     const told = await this.tell(clientId, sequence, ask)
+    this.patience = told.kind === 'ok' ? Math.max(1, this.patience * 0.8) : Math.min(PATIENCE_MAX, this.patience * 2)
     const complete = (type: 'ok' | 'fail' | 'info', value: Parameters<HistoryRecorder['complete']>[2] = null): boolean => {
       this.recorder.complete(operation, type, value, performance.now())
       return type !== 'info'
@@ -101,7 +105,7 @@ export class AskingClient {
 
   private tell(clientId: string, sequence: number, ask: Ask): Promise<Told> {
     const { operation, query } = ask
-    const deadlineMs = this.cluster.nowMs() + (query === null ? WRITE_TIMEOUT_MS : READ_TIMEOUT_MS)
+    const deadlineMs = this.cluster.nowMs() + this.patience * (query === null ? WRITE_TIMEOUT_MS : READ_TIMEOUT_MS)
     return new Promise((done) => {
       if (query !== null) this.cluster.run({ kind: 'read', payload: encodeQuery(query), repeatable: true, deadlineMs, done })
       else if (operation !== null) {

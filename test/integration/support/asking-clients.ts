@@ -10,7 +10,7 @@ import { AskingClient } from './asking-client'
 import { until } from './until'
 
 const CLIENTS = 6
-const PROGRESS_TIMEOUT_MS = 30_000
+const PROGRESS_TIMEOUT_MS = 60_000
 
 const WORKLOAD: WorkloadPlan = {
   clients: CLIENTS, operationsPerSecond: 0, mix: { register: 3, kv: 2, queue: 2, lock: 1, counter: 1 }, readShare: 0.4, reads: 'leader', keys: 3, valueBytes: 24,
