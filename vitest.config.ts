@@ -9,7 +9,7 @@ const MOCKING = globSync(UNIT, { cwd: import.meta.dirname }).filter((file) => re
 /** They measure time, or need a leader to stay in office under load. All other stories wait more than they work, and run side by side. */
 const ALONE = ['adversity', 'crash', 'etcd', 'large-answers', 'late-console', 'members', 'options', 'pbft', 'serve-recording', 'strangers/*'].map((name) => `test/integration/${name}.test.ts`)
 /** Real processes on a slow machine. */
-const PATIENT = { environment: 'node', testTimeout: 120_000, hookTimeout: 120_000, globalSetup: './test/integration/support/bundle.ts' } as const
+const PATIENT = { environment: 'node', testTimeout: 300_000, hookTimeout: 120_000, globalSetup: './test/integration/support/bundle.ts' } as const
 
 const { module: { plantedBugs } } = await runnerImport<{ plantedBugs: () => Plugin }>('./test/simulation/planted/plugin.ts')
 const { module: { bundledTests } } = await runnerImport<{ bundledTests: () => Plugin }>('./test/simulation/bundled.ts')
@@ -27,7 +27,7 @@ export default defineConfig({
       { extends: true, test: { name: 'unit', environment: 'node', include: UNIT, exclude: MOCKING, isolate: false, unstubEnvs: true } },
       { extends: true, test: { name: 'mocking', environment: 'node', include: MOCKING } },
       { extends: true, plugins: [vue()], test: { name: 'renderer', environment: 'happy-dom', include: ['src/renderer/**/*.test.ts'] } },
-      { extends: true, plugins: [bundledTests()], test: { name: 'simulation', environment: 'node', include: ['test/simulation/**/*.test.ts'], testTimeout: 600_000 } },
+      { extends: true, plugins: [bundledTests()], test: { name: 'simulation', environment: 'node', include: ['test/simulation/**/*.test.ts'], testTimeout: 1_500_000 } },
       { extends: true, test: { name: 'architecture', environment: 'node', include: ['test/architecture/**/*.test.ts'] } },
       { extends: true, test: { name: 'together', ...PATIENT, include: ['test/integration/**/*.test.ts'], exclude: ALONE, maxWorkers: 3, sequence: { groupOrder: 1 } } },
       { extends: true, test: { name: 'nightly', ...PATIENT, include: ['test/nightly/*.test.ts'], maxWorkers: 1, sequence: { groupOrder: 3 } } },

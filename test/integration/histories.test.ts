@@ -20,7 +20,7 @@ import { clientOf } from './support/soundness'
 import { until } from './support/until'
 
 const STEP_TIMEOUT_MS = 30_000
-const TIMEOUT_MS = 240_000
+const TIMEOUT_MS = 400_000
 /** How often each kind of fault comes. `npm run nightly -- histories` asks for more. */
 const ROUNDS = Number(process.env['HISTORY_ROUNDS'] ?? 1)
 

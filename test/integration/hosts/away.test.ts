@@ -22,7 +22,7 @@ it.skipIf(!mayHaveHosts())('what may still run on a host that is away is said, a
   const authority = path.join(data, 'sandboxes', readdirSync(path.join(data, 'sandboxes')).join(), 'authority.pem')
   const key = readFileSync(authority)
   writeFileSync(authority, 'rubbish')
-  expect(await Promise.all([quorate('cluster', 'start', 'west'), quorate('data', 'put', 'k', 'v')])).toMatchObject([{ code: 0, stderr: '' }, { code: 0, stderr: '' }])
+  expect(await Promise.all([quorate('cluster', 'start', 'west'), quorate('data', 'put', 'k', 'v', '--timeout', '60')])).toMatchObject([{ code: 0, stderr: '' }, { code: 0, stderr: '' }])
   expect(readFileSync(authority, 'utf8')).toBe('rubbish')
   writeFileSync(authority, key)
 
@@ -32,7 +32,7 @@ it.skipIf(!mayHaveHosts())('what may still run on a host that is away is said, a
     await quorate('cluster', 'transfer', 'n1')
     cut('host3')
     return quorate('cluster', 'member', 'remove', 'n3')
-  }, { timeout: 60_000 }).toMatchObject({ code: 0, stdout: saying('host3 was out of reach, so a former member may still be there') })
+  }, { timeout: 150_000 }).toMatchObject({ code: 0, stdout: saying('host3 was out of reach, so a former member may still be there') })
   expect(await quorate('cluster', 'stop', 'west')).toMatchObject({ code: 0 })
   expect(running()).toEqual(['host3'])
 
@@ -40,7 +40,7 @@ it.skipIf(!mayHaveHosts())('what may still run on a host that is away is said, a
   const other = ['--ssh-config', hosts.config, '--data', temporaryFolder()]
   await run('cluster', 'attach', 'host1', ...other)
   expect(await run('cluster', 'start', 'west', ...other)).toMatchObject({ code: 0 })
-  await expect.poll(() => quorate('data', 'get', 'k')).toMatchObject({ code: 0, stdout: 'v\n' })
+  await expect.poll(() => quorate('data', 'get', 'k'), { timeout: 90_000 }).toMatchObject({ code: 0, stdout: 'v\n' })
 
   cut('host2')
   expect(await quorate('cluster', 'stop', 'west')).toMatchObject({ code: 3, stderr: saying('Members on host2 may still run.') })

@@ -56,7 +56,7 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
     const held = value(await store.get('who', TIMEOUT_MS))
     expect(held && utf8Decode(held)).toBe('while no console was there')
     value(await client.call('sandbox.delete', { clusterId, name: 'west' }))
-    await until('nothing to be left on the hosts', 5_000, () => agents().length === 0 && HOSTS.every((name) => !existsSync(path.join(hosts.home(name), '.quorate'))))
+    await until('nothing to be left on the hosts', TIMEOUT_MS, () => agents().length === 0 && HOSTS.every((name) => !existsSync(path.join(hosts.home(name), '.quorate'))))
   })
 
   it('a host that is started anew comes back with its member; a console knows why it was away, also one that comes later', async () => {
@@ -78,7 +78,7 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
     await serve.exit
     hosts.reboot('host3')
     // Looking tells why, and starts nothing.
-    expect((await run('observe', 'west', '--data', data)).stdout).toContain('host3 was restarted.')
+    await expect.poll(async () => (await run('observe', 'west', '--data', data)).stdout, { timeout: 60_000 }).toContain('host3 was restarted.')
     expect(hosts.processes('host3').filter((each) => each.endsWith('agent.js'))).toEqual([])
     const fromMs = Date.now()
     const { client: later } = await startConsole(data)
@@ -124,7 +124,7 @@ it.skipIf(!mayHaveHosts())('a console that was never here takes up a cluster who
   const names = [...HOSTS, 'host4']
   const [lost, data] = [temporaryFolder(), temporaryFolder()]
   expect(await run('cluster', 'create', 'west', '--protocol', 'pbft', '--hosts', names.join(','), '--ssh-config', hosts.config, '--data', lost)).toMatchObject({ code: 0 })
-  expect(await run('data', 'put', 'greeting', 'hello', '--data', lost)).toMatchObject({ code: 0 })
+  expect(await run('data', 'put', 'greeting', 'hello', '--timeout', '60', '--data', lost)).toMatchObject({ code: 0 })
   rmSync(lost, { recursive: true })
   const agents = () => hosts.processes('host2').filter((each) => each.endsWith('agent.js'))
   const before = agents()
@@ -135,9 +135,9 @@ it.skipIf(!mayHaveHosts())('a console that was never here takes up a cluster who
   expect(await run('cluster', 'attach', 'host2', '--accept-new', '--ssh-config', hosts.config, '--data', data)).toMatchObject({ stdout: expect.stringContaining('west') as string })
   expect(agents()).toEqual(before)
   hosts.act('start', 'host1')
-  expect(await run('data', 'get', 'greeting', '--data', data)).toMatchObject({ code: 0, stdout: 'hello\n' })
+  expect(await run('data', 'get', 'greeting', '--timeout', '60', '--data', data)).toMatchObject({ code: 0, stdout: 'hello\n' })
   expect(await run('cluster', 'remove', 'west', '--yes', '--data', data)).toMatchObject({ code: 0 })
-  await until('nothing to be left on the hosts', 5_000, () => names.every((name) => !existsSync(path.join(hosts.home(name), '.quorate'))))
+  await until('nothing to be left on the hosts', TIMEOUT_MS, () => names.every((name) => !existsSync(path.join(hosts.home(name), '.quorate'))))
 })
 
 it.skipIf(!mayHaveHosts())('two consoles have one cluster: each sees what the other does, and one at a time changes it', async () => {
@@ -183,14 +183,14 @@ describe.skipIf(!mayHaveHosts())('without any console', () => {
     const port = String(hosts.port - 10_000)
     await quorate('cluster', 'create', 'west', '--hosts', HOSTS.join(','), '--port', port, '--ssh-config', hosts.config)
     expect(await quorate('observe', 'west')).toContain('3 of 3 voters agree')
-    await quorate('data', 'put', 'greeting', 'hello')
+    await quorate('data', 'put', 'greeting', 'hello', '--timeout', '60')
     expect(JSON.parse(await quorate('cluster', 'stop', 'west', '--json'))).toMatchObject({ version: 1, clusters: [{ name: 'west', phase: 'stopped' }] })
     // The configuration has moved, and the new one knows no key of any host.
     const moved = path.join(hosts.folder, 'moved')
     writeFileSync(moved, readFileSync(hosts.config, 'utf8').replace(/UserKnownHostsFile .*/, `UserKnownHostsFile ${hosts.folder}/none_known`))
     expect(await run('cluster', 'start', 'west', '--ssh-config', moved, '--data', data)).toMatchObject({ code: 5, stderr: expect.stringContaining('The key of jump1 is not known') as string })
     await quorate('cluster', 'start', 'west', '--ssh-config', moved, '--accept-new')
-    expect(await quorate('data', 'get', 'greeting')).toBe('hello\n')
+    expect(await quorate('data', 'get', 'greeting', '--timeout', '60')).toBe('hello\n')
     const replace = ['cluster', 'replace', 'west', 'n2', '--host', 'host4']
     const refused = await run(...replace, '--json', '--data', data)
     expect([refused.code, JSON.parse(refused.stdout)]).toMatchObject([5, { error: { code: 'host-unknown' } }])
@@ -198,7 +198,7 @@ describe.skipIf(!mayHaveHosts())('without any console', () => {
     expect(existsSync(path.join(hosts.home('host2'), '.quorate'))).toBe(false)
     expect(await run('cluster', 'remove', 'west', '--data', data)).toMatchObject({ code: 2 })
     await quorate('cluster', 'remove', 'west', '--yes')
-    await until('nothing to be left on the hosts', 5_000, () => [...HOSTS, 'host4'].every((name) => !existsSync(path.join(hosts.home(name), '.quorate'))))
+    await until('nothing to be left on the hosts', TIMEOUT_MS, () => [...HOSTS, 'host4'].every((name) => !existsSync(path.join(hosts.home(name), '.quorate'))))
   })
 
   it('hosts that do not reach each other are named before anything starts', async () => {

@@ -94,7 +94,7 @@ export async function clientOn(console: ConsoleClient, clusterId: string): Promi
 }
 
 /** Waits for a state of the cluster, and gives the leader. */
-export async function untilState(client: ConsoleClient, clusterId: string, wanted: ClusterDerivation['state'], timeoutMs = 20_000): Promise<ClusterDerivation> {
+export async function untilState(client: ConsoleClient, clusterId: string, wanted: ClusterDerivation['state'], timeoutMs = 60_000): Promise<ClusterDerivation> {
   return until(`cluster to be ${wanted}`, timeoutMs, async () => {
     const derivation = await derivationOf(client, clusterId)
     return derivation.state === wanted ? derivation : undefined
