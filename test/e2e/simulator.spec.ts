@@ -50,13 +50,17 @@ test('a run is played, stepped, scrubbed back and forked', async ({ quorate }) =
   await chooseSpeed(page, '1×')
   await control(page, 'Play').click()
   await expect(page.getByRole('region', { name: 'Events' })).toContainText('n1 crashes')
+  await page.keyboard.press('Space')
+  await expect(page.getByRole('group', { name: 'Branch 2' })).toContainText('From branch 1 at 0:00.000')
+  await page.getByRole('button', { name: 'Branch 1' }).click()
+  await expect(page.getByRole('region', { name: 'Run', exact: true })).toContainText('Branch 1')
   expect(quorate.complaints).toEqual([])
 })
 
 test('the keyboard alone plays, steps and scrubs the run, and leaves the time of real clusters alone', async ({ quorate }) => {
   const { page } = quorate
   await openSimulator(page)
-  const live = page.getByRole('button', { name: 'Live', exact: true })
+  await expect(page.getByRole('slider', { name: 'Moment shown' })).toBeHidden()
   await page.keyboard.press('Space')
   await expect.poll(() => timeMs(page)).toBeGreaterThan(500)
   await page.keyboard.press('Space')
@@ -74,7 +78,7 @@ test('the keyboard alone plays, steps and scrubs the run, and leaves the time of
   await expect.poll(() => timeMs(page)).toBeGreaterThan(endMs - 900)
   await page.keyboard.press('Home')
   await expect.poll(() => timeMs(page)).toBe(0)
-  await expect(live).toHaveAttribute('aria-pressed', 'true')
+  await expect(page.getByText(/^Viewing /)).toBeHidden()
   await page.keyboard.press('?')
   await expect(page.getByRole('dialog')).toContainText('Play or pause the simulation')
   await expect(page.getByRole('dialog')).not.toContainText('Hold or play')

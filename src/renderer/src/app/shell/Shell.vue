@@ -12,6 +12,7 @@ import ErrorBoundary from './ErrorBoundary.vue'
 import KeysDialog from './KeysDialog.vue'
 import Palette from './Palette.vue'
 import Rail from './Rail.vue'
+import StatusCells from './StatusCells.vue'
 import TimeBar from './TimeBar.vue'
 import { useKeyDispatch } from './useKeyDispatch'
 import { useShellCommands } from './useShellCommands'
@@ -52,7 +53,8 @@ const skip = (): void => page.value?.focus()
       </ErrorBoundary>
     </main>
     <Drawer />
-    <TimeBar />
+    <footer v-if="route.meta.ownTime" class="status-bar"><StatusCells /></footer>
+    <TimeBar v-else />
     <aside id="tooltips" class="tooltips" :aria-label="t('shell.tooltips')" />
     <Palette v-model:open="paletteOpen" />
     <KeysDialog v-model:open="keysOpen" />
@@ -67,6 +69,7 @@ const skip = (): void => page.value?.focus()
 }
 .page { grid-area: page; min-width: 0; min-height: 0; overflow: auto; }
 .page:focus-visible { outline: none; }
+.status-bar { grid-area: time; display: flex; align-items: center; justify-content: flex-end; height: 32px; padding: 0 var(--space-3); border-top: 1px solid var(--line); background: var(--surface-0); }
 .tooltips { position: absolute; width: 0; height: 0; }
 .waiting { padding: var(--space-6); max-width: 760px; }
 .skip { position: absolute; left: -999px; top: var(--space-2); z-index: var(--z-toast); padding: var(--space-2) var(--space-3); background: var(--surface-3); border: 1px solid var(--line-strong); border-radius: var(--radius-m); }

@@ -10,7 +10,16 @@ import { fenceNumber, fenceText } from '../fence/fence'
 import { sentencePath } from '../sentence/useSentence'
 import { epochText, kindOf, nextChange, spanAt, type Lane, type LaneSpan, type TimeRange } from './lanes'
 
-const props = defineProps<{ lanes: readonly Lane[]; range: TimeRange; momentMs: number | null; pending: boolean }>()
+const props = defineProps<{
+  lanes: readonly Lane[]
+  range: TimeRange
+  momentMs: number | null
+  pending: boolean
+  /** Until then the lanes repeat those of another timeline, and are pale. */
+  forkMs?: number | undefined
+  /** Another timeline stands below and has the axis for both. */
+  stacked?: boolean
+}>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { t, locale } = useI18n()
 
@@ -105,7 +114,7 @@ function onClick(): void {
 </script>
 
 <template>
-  <div ref="root" class="timeline" :class="{ pending }">
+  <div ref="root" class="timeline" :class="{ pending, stacked }">
     <svg
       class="lanes" :height="height" width="100%" role="slider" tabindex="0" :aria-label="t('consensus.timeline.label')" :aria-valuemin="range.fromMs"
       :aria-valuemax="range.toMs" :aria-valuenow="cursorMs ?? momentMs ?? range.toMs" :aria-valuetext="valueText"
@@ -118,7 +127,7 @@ function onClick(): void {
       </defs>
       <g class="axis">
         <g v-for="tick of ticks" :key="tick.atMs">
-          <line :x1="tick.x" :x2="tick.x" y1="0" :y2="height - AXIS" /><text :x="tick.x" :y="height - 6" text-anchor="middle">{{ tick.text }}</text>
+          <line :x1="tick.x" :x2="tick.x" y1="0" :y2="height - AXIS" /><text v-if="!stacked" :x="tick.x" :y="height - 6" text-anchor="middle">{{ tick.text }}</text>
         </g>
       </g>
       <g v-for="(lane, index) of drawn" :key="lane.nodeId" class="lane" :class="{ current: index === laneAt }" :transform="`translate(0 ${index * LANE})`">
@@ -139,6 +148,9 @@ function onClick(): void {
           <path v-else d="M-3.5 33L3.5 40M-3.5 40L3.5 33" />
         </g>
       </g>
+      <g v-if="forkMs !== undefined" class="fork">
+        <rect :x="names" :width="placeOf(forkMs) - names" :height="height - AXIS" /><path :d="`M${placeOf(forkMs)} 0V${height - AXIS}`" />
+      </g>
       <line v-if="momentMs !== null && momentMs >= range.fromMs && momentMs <= range.toMs" class="moment" :x1="placeOf(momentMs)" :x2="placeOf(momentMs)" y1="0" :y2="height - AXIS" />
       <line v-if="cursorMs !== null" class="cursor" :x1="placeOf(cursorMs)" :x2="placeOf(cursorMs)" y1="0" :y2="height - AXIS" />
     </svg>
@@ -147,7 +159,7 @@ function onClick(): void {
         <b>{{ clockText(cursorMs, locale) }}</b><span v-for="reading of readings" :key="reading">{{ reading }}</span>
         <em v-for="mark of nearCursor" :key="`${mark.kind}${mark.atMs}${mark.nodeId}`">{{ t(`consensus.marks.${mark.kind}`, { name: mark.name, epoch: epochWords(mark.fence) }) }}</em>
       </template>
-      <span v-else class="hint">{{ t('consensus.timeline.hint') }}</span>
+      <span v-else-if="!stacked" class="hint">{{ t('consensus.timeline.hint') }}</span>
     </p>
   </div>
 </template>
@@ -173,6 +185,9 @@ function onClick(): void {
 .mark path { fill: var(--text-1); stroke: none; }
 .election-started path { fill: var(--surface-2); stroke: var(--state-risk); stroke-width: 1.5; }
 .leader-lost path { stroke: var(--state-lost); stroke-width: 2; fill: none; }
+.fork rect { fill: var(--surface-2); opacity: 0.6; }
+.fork path { stroke: var(--text-1); stroke-width: 1.5; stroke-dasharray: 5 3; }
+.stacked .readout { min-height: 22px; margin-top: -22px; }
 .moment { stroke: var(--past); stroke-width: 1.5; }
 .cursor { stroke: var(--text-2); stroke-dasharray: 3 3; pointer-events: none; }
 .readout { display: flex; flex-wrap: wrap; gap: 0 var(--space-4); min-height: 2.9em; padding-top: var(--space-1); font-size: var(--text-s); color: var(--text-2); }

@@ -5,13 +5,12 @@ import { useI18n } from 'vue-i18n'
 import { FlaskConical } from 'lucide-vue-next'
 import { derive, NO_LEADER } from '../../../../core/observe'
 import { useKeys, useSentence } from '../../composables'
-import EpochTimelineView from '../../composables/consensus/EpochTimelineView.vue'
 import MatrixTable from '../../composables/consensus/MatrixTable.vue'
-import { electionsIn, lanesOf } from '../../composables/consensus/lanes'
 import { drawingNodes, kindText } from '../../composables/drawing/drawing'
 import { Badge, EmptyState, Figure, Notice, Panel, Segmented, StateMark } from '../../ui'
 import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
 import { hueOfKind, MESSAGE_SHAPE, type DrawingLink, type DrawingMessage } from '../../ui/drawing/glyphs'
+import BranchTimelines from './BranchTimelines.vue'
 import EventList from './EventList.vue'
 import FaultTools from './FaultTools.vue'
 import LogColumns from './LogColumns.vue'
@@ -53,15 +52,15 @@ const messages = computed((): readonly DrawingMessage[] => {
     key: String(one.id), from: one.from, to: one.to, kind: kindText(one.message, t), lost: one.lost, progress: (now.nowMs - one.sentMs) / Math.max(1, one.arrivesMs - one.sentMs),
   }))
 })
-const range = computed(() => ({ fromMs: simulator.originMs, toMs: simulator.originMs + Math.max(1_000, frame.value?.seenToMs ?? 0) }))
-const lanes = computed(() => (frame.value ? lanesOf(frame.value.timeline, ids.value.map((id) => ({ id, name: id })), range.value) : []))
 const sentence = computed(() => (derivation.value ? say(derivation.value.sentence) : ''))
 const kinds = computed(() => [...new Set(messages.value.map((message) => message.kind))].sort())
 const badges = computed(() => {
   const now = frame.value
-  const { isShortened, added } = simulator.origin
+  const { isShortened } = simulator.origin
+  const { number = 1, added = 0 } = simulator.branches.find(({ isShown }) => isShown)?.name ?? {}
   return now === null ? [] : [
     t('simulator.run', { protocol: t(`simulator.protocols.${now.plan.protocol}`), nodes: now.plan.nodes, seed: now.plan.seed }),
+    ...(simulator.branches.length > 1 ? [t('simulator.branches.name', { number })] : []),
     ...(isShortened ? [t('simulator.shortened')] : []), ...(added > 0 ? [t('simulator.forked', { n: added }, added)] : []),
   ]
 })
@@ -102,7 +101,7 @@ useKeys('', [
         <Notice v-if="simulator.failure" severity="critical">{{ t('simulator.broke', { message: simulator.failure }) }}</Notice>
         <EmptyState v-if="!frame" :title="t('simulator.waiting')" />
         <template v-else>
-          <Panel :heading="t('simulator.transport.label')">
+          <Panel :heading="t('simulator.transport.label')" class="run">
             <template #tools><Badge v-for="badge of badges" :key="badge" outline>{{ badge }}</Badge></template>
             <Transport v-model:speed="simulator.speed" :frame="frame" :is-playing="simulator.isPlaying" @play="simulator.play" @pause="simulator.pause" @step="simulator.step" @seek="seek" />
             <RunState :frame="frame" :is-beyond="simulator.origin.isBeyond" />
@@ -120,8 +119,8 @@ useKeys('', [
             <Panel :heading="t('simulator.logs.heading')" flush><LogColumns :logs="frame.logs" /></Panel>
           </div>
           <Panel :heading="t('simulator.fork.heading')"><FaultTools :ids="ids" :now-ms="frame.nowMs" :disabled="frame.isDone" :selected="selected" @inject="simulator.inject" /></Panel>
-          <Panel :heading="t('consensus.timeline.heading')" :note="t('consensus.timeline.elections', { count: electionsIn(lanes) }, electionsIn(lanes))">
-            <EpochTimelineView :lanes="lanes" :range="range" :moment-ms="simulator.originMs + frame.nowMs" :pending="false" @seek="seek($event - simulator.originMs)" />
+          <Panel :heading="t('consensus.timeline.heading')">
+            <BranchTimelines :branches="simulator.branches" :ids="ids" :origin-ms="simulator.originMs" :now-ms="frame.nowMs" :disabled="simulator.isExplaining" @seek="seek" @show="simulator.show" />
           </Panel>
           <Panel v-if="derivation" :heading="t('consensus.matrix.heading')" flush><MatrixTable :matrix="derivation.matrix" :now-ms="frame.moment.atMs" :no-leader="NO_LEADER" /></Panel>
           <div class="pair">
@@ -151,6 +150,10 @@ h1 { display: flex; align-items: center; gap: var(--space-2); }
 .kinds { display: flex; flex-wrap: wrap; gap: 0 var(--space-3); height: 40px; padding: 0 var(--space-3); overflow: hidden; font-size: var(--text-s); color: var(--text-2); white-space: nowrap; }
 .kinds li { display: inline-flex; align-items: center; gap: 5px; }
 .counts { display: grid; grid-template-columns: repeat(3, minmax(0, 1fr)); gap: var(--space-3); }
+@media (min-height: 800px) and (min-width: 1181px) {
+  .page { scroll-padding-top: 170px; }
+  .run { position: sticky; top: calc(-1 * var(--space-3)); z-index: 1; }
+}
 @media (max-width: 1180px) { .pair, .pair.wide { grid-template-columns: minmax(0, 1fr); } }
 @media (max-width: 860px) { .columns { grid-template-columns: minmax(0, 1fr); } }
 </style>

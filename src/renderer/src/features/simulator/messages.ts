@@ -5,13 +5,17 @@ import type { Explanation, FaultEvent, LinearizabilityVerdict, LogRow, NodeSumma
 
 export type ToSimulator =
   | { readonly kind: 'open'; readonly plan: SimulationPlan; readonly originMs: number }
+  /** Takes up the branches of a worker that was ended. */
+  | { readonly kind: 'reopen'; readonly branches: readonly Pick<Branch, 'name' | 'plan' | 'isShown'>[]; readonly originMs: number }
+  /** Shows another branch at the same moment. */
+  | { readonly kind: 'switch'; readonly number: number }
   /** Earlier than now: runs again from the start. */
   | { readonly kind: 'go-to'; readonly atMs: number }
   /** Goes no further than what is shown. */
   | { readonly kind: 'stay' }
   /** To the next event that people look at, beginning with the one after now. */
   | { readonly kind: 'step' }
-  /** Adds a fault now: what was simulated beyond is forgotten. */
+  /** Adds a fault now, in a new branch. */
   | { readonly kind: 'inject'; readonly fault: FaultEvent }
   /** Looks for the shortest run that breaks the same invariant. May take long; end the worker to give up. */
   | { readonly kind: 'explain' }
@@ -69,6 +73,14 @@ export interface SimulatorFrame {
   readonly counts: SimulationCounts
 }
 
+export type Outline = Pick<SimulatorFrame, 'plan' | 'seenToMs' | 'violation' | 'timeline'>
+
+export interface Branch extends Outline {
+  /** `parent` is null for the first run. `added` counts the faults added by hand: they are the last of its plan. */
+  readonly name: { readonly number: number; readonly parent: number | null; readonly added: number }
+  readonly isShown: boolean
+}
+
 export interface ShortestRun {
   readonly plan: SimulationPlan
   readonly explanation: Explanation
@@ -79,7 +91,7 @@ export interface ShortestRun {
 
 export type FromSimulator =
   /** An answer to a request, or how it goes on after one. */
-  | { readonly kind: 'frame'; readonly isAnswer: boolean; readonly frame: SimulatorFrame }
+  | { readonly kind: 'frame'; readonly isAnswer: boolean; readonly frame: SimulatorFrame; readonly branches: readonly Branch[] }
   | { readonly kind: 'explained'; readonly shortest: ShortestRun }
   /** The simulator itself broke; its text is for a report. */
   | { readonly kind: 'failed'; readonly message: string }

@@ -2,7 +2,8 @@
  * Answers what the page asks, at once: where the simulation has to run first, what was recorded of the moment wanted, or how far it has come. Then it
  * runs in stretches, hears what is asked meanwhile, and tells the frame of that very moment once it is there.
  */
-import { SimulatorSession } from './session'
+import { Branches, FIRST_BRANCH } from './branches'
+import type { SimulatorSession } from './session'
 import type { FromSimulator, ToSimulator } from './messages'
 
 export const PURSUIT_LIMITS = {
@@ -23,7 +24,7 @@ export interface Surroundings {
 
 export class Pursuit {
   readonly #around: Surroundings
-  #session: SimulatorSession | null = null
+  #branches: Branches | null = null
   /** Where the simulation still has to get to. */
   #wantedMs: number | null = null
   #toldMs = 0
@@ -42,24 +43,26 @@ export class Pursuit {
   }
 
   #answer(request: ToSimulator): void {
-    if (request.kind === 'open') {
+    if (request.kind === 'open' || request.kind === 'reopen') {
       this.#wantedMs = null
-      this.#session = new SimulatorSession(request.plan, request.originMs)
+      this.#branches = new Branches(request.kind === 'open' ? [{ name: FIRST_BRANCH, plan: request.plan, isShown: true }] : request.branches, request.originMs)
     }
-    const session = this.#session
-    if (!session) return
-    if (request.kind === 'go-to') {
-      this.#wantedMs = request.atMs
-      this.#run(session, PURSUIT_LIMITS.patienceMs)
-      return this.#show(session, true)
+    const branches = this.#branches
+    if (!branches) return
+    const { session } = branches
+    if (request.kind === 'go-to' || request.kind === 'switch') {
+      this.#wantedMs = request.kind === 'go-to' ? request.atMs : (this.#wantedMs ?? session.nowMs)
+      if (request.kind === 'switch') branches.show(request.number)
+      this.#run(branches, PURSUIT_LIMITS.patienceMs)
+      return this.#show(branches, true)
     }
     // Beyond what was seen nothing was shown yet of where it is going: it stays where it is.
     if (this.#wantedMs !== null && this.#wantedMs > session.seenToMs) this.#wantedMs = session.seenToMs
     if (request.kind === 'explain') return this.#explain(session)
     if (request.kind !== 'stay') this.#arrive(session)
     if (request.kind === 'step') session.step()
-    else if (request.kind === 'inject') session.inject(request.fault)
-    this.#show(session, true)
+    else if (request.kind === 'inject') branches.fork(request.fault)
+    this.#show(branches, true)
   }
 
   /** It asks for no frame: the one on its way goes on its way. */
@@ -73,10 +76,10 @@ export class Pursuit {
     this.#wantedMs = null
   }
 
-  #run(session: SimulatorSession, forMs: number): void {
+  #run(branches: Branches, forMs: number): void {
     const endMs = this.#around.nowMs() + forMs
     while (this.#wantedMs !== null) {
-      if (session.advance(this.#wantedMs)) this.#wantedMs = null
+      if (branches.advance(this.#wantedMs)) this.#wantedMs = null
       else if (this.#around.nowMs() >= endMs) break
     }
     this.#goOnLater()
@@ -96,16 +99,17 @@ export class Pursuit {
   }
 
   #goOn(): void {
-    const session = this.#session
-    if (!session || this.#wantedMs === null) return
-    this.#run(session, PURSUIT_LIMITS.stretchMs)
-    if (this.#wantedMs === null || this.#around.nowMs() >= this.#toldMs + PURSUIT_LIMITS.tellEveryMs) this.#show(session, false)
+    const branches = this.#branches
+    if (!branches || this.#wantedMs === null) return
+    this.#run(branches, PURSUIT_LIMITS.stretchMs)
+    if (this.#wantedMs === null || this.#around.nowMs() >= this.#toldMs + PURSUIT_LIMITS.tellEveryMs) this.#show(branches, false)
   }
 
-  #show(session: SimulatorSession, isAnswer: boolean): void {
+  #show(branches: Branches, isAnswer: boolean): void {
+    const { session } = branches
     const recorded = this.#wantedMs === null ? null : session.recorded(this.#wantedMs)
     this.#toldMs = this.#around.nowMs()
-    this.#around.tell({ kind: 'frame', isAnswer, frame: recorded ?? { ...session.frame(), isSettled: this.#wantedMs === null } })
+    this.#around.tell({ kind: 'frame', isAnswer, branches: branches.outlines(), frame: recorded ?? { ...session.frame(), isSettled: this.#wantedMs === null } })
   }
 
   #broke(error: unknown): void {

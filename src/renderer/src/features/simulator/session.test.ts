@@ -37,11 +37,11 @@ describe('a session', () => {
   })
 
   it('forks: what was is the same, what comes is another run', () => {
-    const session = begin()
+    let session = begin()
     // As a film is paused: between two steps of time.
     session.goTo(AT_MS + 0.3)
     const before = session.frame()
-    session.inject(faultOf('crash', 'n2', [], AT_MS, 2_000))
+    session = session.fork(faultOf('crash', 'n2', [], AT_MS, 2_000))
     const forked = session.frame()
     expect(forked.events.filter((event) => event.atMs < AT_MS)).toEqual(before.events.filter((event) => event.atMs < AT_MS))
     expect(forked.plan.faults.length).toBe(before.plan.faults.length + 1)
@@ -51,11 +51,11 @@ describe('a session', () => {
   })
 
   it('hands leadership over in a protocol whose seeds do not, and leaves the past as it was', () => {
-    const session = begin({ protocol: 'pbft' })
+    let session = begin({ protocol: 'pbft' })
     session.goTo(2 * AT_MS)
     const before = session.frame()
     const to = before.nodes.find((node) => node.role !== 'leader')?.id ?? ''
-    session.inject(faultOf('transfer-leadership', to, [], 2 * AT_MS, 0))
+    session = session.fork(faultOf('transfer-leadership', to, [], 2 * AT_MS, 0))
     expect(session.frame().events.filter(({ atMs }) => atMs < 2 * AT_MS)).toEqual(before.events.filter(({ atMs }) => atMs < 2 * AT_MS))
     session.goTo(2 * AT_MS + 1_000)
     expect(session.frame().nodes.find((node) => node.id === to)?.role).toBe('leader')
@@ -77,13 +77,13 @@ describe('a session', () => {
   })
 
   it('gives its verdict once the end was seen, and forgets it in a fork', () => {
-    const session = begin()
+    let session = begin()
     expect(session.frame().verdict).toBeNull()
     session.goTo(session.simulation.endMs)
     expect(session.frame().verdict).toBe('linearizable')
     session.goTo(AT_MS)
     expect(session.frame().verdict).toBe('linearizable')
-    session.inject(faultOf('crash', 'n2', [], AT_MS, 2_000))
+    session = session.fork(faultOf('crash', 'n2', [], AT_MS, 2_000))
     expect(session.frame().verdict).toBeNull()
   })
 

@@ -7,7 +7,7 @@ import type { ClusterMoment, NodeObservation } from '../../../../core/observatio
 import { startTimeline, type TimelineBuilder } from '../../../../core/observe'
 import { explain, shrink, Simulation, type FaultEvent, type LinearizabilityVerdict, type SimulationPlan, type TraceEvent, type Violation } from '../../../../sim'
 import { allowing } from './choices'
-import type { NodeLog, ShortestRun, SimulatorFrame } from './messages'
+import type { NodeLog, Outline, ShortestRun, SimulatorFrame } from './messages'
 import { QUIET_KINDS, Recording, type Sample } from './recording'
 
 export const SESSION_LIMITS = {
@@ -29,12 +29,12 @@ const STATE_KINDS = new Set<TraceEvent['kind']>(['role', 'term', 'leader', 'memb
 
 export class SimulatorSession {
   readonly #originMs: number
-  #plan: SimulationPlan
+  readonly #plan: SimulationPlan
   #simulation: Simulation
   /** Events of the running simulation so far; those beyond the recording are news. */
   #count = 0
-  #recording = new Recording()
-  #timeline: TimelineBuilder
+  readonly #recording = new Recording()
+  readonly #timeline: TimelineBuilder
   #seenToMs = 0
   #sampledMs = -Infinity
   #isSampleDue = false
@@ -106,20 +106,17 @@ export class SimulatorSession {
     this.#sample()
   }
 
-  /** Goes on from now with one more fault. What was seen beyond now belonged to the other run. */
-  inject(fault: FaultEvent): void {
-    const atMs = this.#simulation.nowMs
-    this.#plan = allowing(fault, this.#simulation.inject(fault))
-    this.#recording = new Recording()
-    this.#seenToMs = 0
-    this.#sampledMs = -Infinity
-    this.#violation = null
-    this.#verdict = null
-    this.#simulation = this.#begin()
-    this.#timeline = startTimeline(this.#moment(), this.#originMs, STALE_AFTER_MS)
-    this.#sample()
+  /** Returns the run that goes on from now with one more fault. This run stays as it is. */
+  fork(fault: FaultEvent): SimulatorSession {
+    const forked = new SimulatorSession(allowing(fault, this.#simulation.inject(fault)), this.#originMs)
     // The queue rounds times up: a moment on, so that the fault has begun.
-    this.goTo(atMs + BEGUN_MS)
+    forked.goTo(this.nowMs + BEGUN_MS)
+    return forked
+  }
+
+  /** What is known of the run as a whole. */
+  outline(): Outline {
+    return { plan: this.#plan, seenToMs: this.#seenToMs, violation: this.#violation, timeline: this.#timeline.until(this.#originMs + this.#seenToMs) }
   }
 
   explain(): ShortestRun | null {
@@ -166,8 +163,7 @@ export class SimulatorSession {
 
   #shown({ isDone, moment, nodes, logs, counts }: Sample, nowMs: number, count: number, isSettled: boolean): SimulatorFrame {
     return {
-      nowMs, endMs: this.#simulation.endMs, isDone, isSettled, seenToMs: this.#seenToMs, plan: this.#plan, violation: this.#violation, verdict: this.#verdict,
-      moment, timeline: this.#timeline.until(this.#originMs + this.#seenToMs), nodes,
+      nowMs, endMs: this.#simulation.endMs, isDone, isSettled, ...this.outline(), verdict: this.#verdict, moment, nodes,
       messages: this.#recording.messagesAt(nowMs), logs, events: this.#recording.eventsUpTo(count), faults: this.#recording.faultsUpTo(count), counts,
     }
   }

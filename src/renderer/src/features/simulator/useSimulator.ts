@@ -4,7 +4,7 @@ import { computed, onScopeDispose, ref, shallowRef } from 'vue'
 import type { FaultEvent, SimulationPlan } from '../../../../sim'
 import { FIRST_CHOICES, planOf, type Choices } from './choices'
 import { SimulatorLink } from './link'
-import type { FromSimulator, ShortestRun, SimulatorFrame } from './messages'
+import type { Branch, FromSimulator, ShortestRun, SimulatorFrame, ToSimulator } from './messages'
 import { usePlayer } from './player'
 
 /** Where the run came from: its choices alone, or more. */
@@ -12,14 +12,13 @@ export interface Origin {
   /** An assumption is broken on purpose. */
   readonly isBeyond: boolean
   readonly isShortened: boolean
-  /** Faults added by hand. */
-  readonly added: number
 }
-const DRAWN: Origin = { isBeyond: false, isShortened: false, added: 0 }
+const DRAWN: Origin = { isBeyond: false, isShortened: false }
 
 export const useSimulator = defineStore('simulator', () => {
   const choices = ref<Choices>(FIRST_CHOICES)
   const frame = shallowRef<SimulatorFrame | null>(null)
+  const branches = shallowRef<readonly Branch[]>([])
   const failure = shallowRef<string | null>(null)
   const shortest = shallowRef<ShortestRun | null>(null)
   const isExplaining = ref(false)
@@ -41,6 +40,7 @@ export const useSimulator = defineStore('simulator', () => {
       player.pause()
     } else {
       frame.value = message.frame
+      branches.value = message.branches
       if (atEnd.value) player.pause()
     }
   }
@@ -48,37 +48,34 @@ export const useSimulator = defineStore('simulator', () => {
     if (player.isPlaying.value) link.stay()
     player.pause()
   }
-  function begin(plan: SimulationPlan): void {
+  function begin(request: ToSimulator): void {
     player.pause()
     failure.value = null
     isExplaining.value = false
     link.begin()
-    link.ask({ kind: 'open', plan, originMs })
+    link.ask(request)
   }
   function open(plan: SimulationPlan, from: Origin): void {
     shortest.value = null
     origin.value = from
-    begin(plan)
+    begin({ kind: 'open', plan, originMs })
   }
   return {
-    choices, frame, failure, shortest, isExplaining, origin, originMs, isPlaying: player.isPlaying, speed: player.speed, pause,
+    choices, frame, branches, failure, shortest, isExplaining, origin, originMs, isPlaying: player.isPlaying, speed: player.speed, pause,
     /** What the choices make. */
     start: (): void => { open(planOf(choices.value), { ...DRAWN, isBeyond: choices.value.beyond }) },
     openShortest: (): void => { if (shortest.value) open(shortest.value.plan, { ...origin.value, isShortened: true }) },
     play: (): void => { if (frame.value) player.play(atEnd.value ? 0 : frame.value.nowMs) },
     step: (): void => { player.pause(); link.ask({ kind: 'step' }) },
     goTo: (atMs: number): void => { link.goTo(atMs) },
-    inject: (fault: FaultEvent): void => {
-      shortest.value = null
-      origin.value = { ...origin.value, added: origin.value.added + 1 }
-      link.ask({ kind: 'inject', fault })
-    },
+    inject: (fault: FaultEvent): void => { shortest.value = null; link.ask({ kind: 'inject', fault }) },
+    show: (number: number): void => { shortest.value = null; link.ask({ kind: 'switch', number }) },
     explain: (): void => { isExplaining.value = true; link.ask({ kind: 'explain' }) },
     /** Gives up the search for the shortest run. */
     stopExplaining: (): void => {
       const now = frame.value
       if (!now) return
-      begin(now.plan)
+      begin({ kind: 'reopen', branches: branches.value.map(({ name, plan, isShown }) => ({ name, plan, isShown })), originMs })
       link.ask({ kind: 'go-to', atMs: now.nowMs })
     },
   }

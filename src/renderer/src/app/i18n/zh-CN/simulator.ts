@@ -25,7 +25,8 @@ export default {
     transport: { label: '运行', start: '回到开头', play: '播放', pause: '暂停', step: '下一事件', speed: '速度', end: '到末尾', track: '模拟时间', time: '时间', healing: '从这里起，一个法定人数恢复正常，并且必须达成一致。' },
     keys: { play: '播放或暂停模拟', step: '下一事件', near: '后退或前进十分之一秒', far: '后退或前进一秒', start: '回到开头', end: '运行到末尾' },
     logs: { heading: '日志', caption: '每个成员的日志', index: '索引', none: '还没有条目。', compacted: '已在快照中', kinds: { 'command': '命令', 'batch': '批次', 'no-op': '空操作', 'null-request': '空请求', 'marker': '标记', 'repeat': '重复的请求', 'members': '成员', 'configuration': '成员', 'stripped': '无数据' }, states: { volatile: '在内存中', persisted: '已落盘', committed: '已提交', applied: '已应用' } },
-    fork: { heading: '此刻加入故障', fault: '故障', node: '成员', lasts: '持续', inject: '从这里分叉', hint: '从此刻起成为另一次运行，之后模拟过的内容会被丢弃。在图上画一条线，会把它切断五秒。', over: '运行已结束。回到更早的时刻才能加入故障。' },
+    fork: { heading: '此刻加入故障', fault: '故障', node: '成员', lasts: '持续', inject: '从这里分叉', hint: '新分支从此刻开始，原分支在其上方继续运行。最多保留四个分支。在图上画一条线，会把它切断五秒。', over: '运行已结束。回到更早的时刻才能加入故障。' },
+    branches: { name: '分支 {number}', first: '最初的运行', forked: '于 {time} 从分支 {parent} 分出：{fault}', show: '在图形、日志与事件中显示此分支' },
     forked: '加入了 {n} 个故障', shortened: '最短的运行',
     tools: {
       'crash': '崩溃', 'pause': '暂停', 'isolate': '隔离', 'one-way': '只听不说（单向）', 'ring': '环形', 'bridge': '桥接', 'loss': '丢失 30 %', 'delay': '慢五倍', 'clock-jump': '时钟跳进', 'torn-write': '撕裂写',
