@@ -4,7 +4,8 @@ import type { Patch } from '../core/base'
 import type { ClusterMoment } from '../core/observation'
 import type { ClusterDerivation, Thresholds } from '../core/observe'
 import { call, stream } from './define'
-import { clusterId, clusterName } from './fields'
+import { clusterId, clusterName, nodeId } from './fields'
+import { zoneName } from './system'
 
 export interface ClusterInfo {
   readonly id: string
@@ -40,6 +41,8 @@ export const clustersContract = {
   'clusters.list': call<readonly ClusterInfo[]>()(v.object({}), []),
   'clusters.rename': call<null>()(v.object({ clusterId, name: clusterName }), ['name-taken']),
   'clusters.mark': call<null>()(v.object({ clusterId, critical: v.boolean() }), []),
+  /** Says by hand with which others a member fails. Null: the zone of its host, if that has one. */
+  'clusters.zone': call<null>()(v.object({ clusterId, nodeId, zone: v.nullable(v.pipe(zoneName, v.regex(/^\P{Cc}*$/u))) }), []),
   /** Clusters in the order given; ids left out keep their order behind. */
   'clusters.order': call<null>()(v.object({ clusterIds: v.array(clusterId) }), []),
   /** The cluster as it is now, once. */

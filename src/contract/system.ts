@@ -23,6 +23,7 @@ export interface SystemStatus {
 }
 
 export const ZONE_CHARACTERS_MAX = 40
+export const zoneName = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(ZONE_CHARACTERS_MAX))
 
 export const settingsSchema = v.object({
   theme: v.picklist(['system', 'light', 'dark']),
@@ -34,7 +35,7 @@ export const settingsSchema = v.object({
   /** Local clusters that ran when the window closed are started again. */
   resumeSandboxes: v.boolean(),
   /** By the name of a host: what it fails together with, as the user calls it. */
-  zones: v.optional(v.record(v.pipe(v.string(), v.maxLength(1_024)), v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(ZONE_CHARACTERS_MAX))), {}),
+  zones: v.optional(v.record(v.pipe(v.string(), v.maxLength(1_024)), zoneName), {}),
 })
 export type Settings = v.InferOutput<typeof settingsSchema>
 

@@ -4,7 +4,7 @@ import path from 'node:path'
 import type { Page } from '@playwright/test'
 import { expect, test } from './support'
 import { createWithOlderRelease, startSshHost, type SshHost } from './support/ssh-host'
-import { goTo, inBothThemes, QUORATE, sentence } from './support/story'
+import { goToLab, inBothThemes, QUORATE, sentence } from './support/story'
 
 const PASSWORD = 'correct horse'
 const OTHER_KEY = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'A'.repeat(43)}`
@@ -61,7 +61,7 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await page.getByLabel('Port on each host').fill(String(PORT))
   await page.getByRole('button', { name: 'Start a 3-node cluster there' }).click()
   await expect(sentence(page)).toHaveText(QUORATE, { timeout: 60_000 })
-  await goTo(page, 'Lab')
+  await goToLab(page, 'Options')
   await expect(page.getByRole('row', { name: /^n3/ })).toContainText(`db1:${PORT + 2}`)
   await page.getByRole('button', { name: 'Add a node…' }).click()
   const adding = page.getByRole('alertdialog')
@@ -127,7 +127,7 @@ test('a host behind a command is asked about once, and reached by the system\'s 
   await password.fill(PASSWORD)
   await password.press('Enter')
   await expect(sentence(page)).toHaveText(QUORATE, { timeout: 60_000 })
-  await goTo(page, 'Lab')
+  await goToLab(page, 'Options')
   await expect(page.getByText('n1, n2, n3: started by an older version of Quorate.')).toBeVisible()
   await inBothThemes(page, `hosts-upgrade-${transport}`)
   await page.getByRole('button', { name: 'Upgrade' }).click()

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from './support'
-import { AT_RISK, chooseLanguage, goTo, inBothThemes, leaderOf, QUORATE, sentence, startLocalCluster, WRITES_STOPPED } from './support/story'
+import { AT_RISK, chooseLanguage, goTo, goToLab, inBothThemes, leaderOf, QUORATE, sentence, startLocalCluster, WRITES_STOPPED } from './support/story'
 
 const CATCHES_UP = { timeout: 60_000 }
 /** Where the first write of a segment file begins. */
@@ -22,7 +22,7 @@ test('the member that was preferred at the beginning leads, and another does onc
   await expect(sentence(page)).toHaveText(QUORATE)
   await expect.poll(() => leaderOf(page), { timeout: 30_000 }).toBe('n2')
 
-  await goTo(page, 'Lab')
+  await goToLab(page, 'Options')
   const panel = page.getByRole('region', { name: 'What the members run with' })
   await expect(panel.getByRole('row', { name: /^Preferred leaders/ })).toContainText(/n2.*n1/)
   await panel.getByRole('button', { name: 'Change…' }).click()
@@ -47,7 +47,7 @@ test('a member that will not come back is replaced in one step, and the cluster 
   await startLocalCluster(page)
   await expect(sentence(page)).toHaveText(QUORATE)
   const lost = (await leaderOf(page)) === 'n3' ? 'n2' : 'n3'
-  await goTo(page, 'Lab')
+  await goToLab(page, 'Options')
   await page.getByRole('group', { name: `Actions on ${lost}` }).getByRole('button', { name: 'Kill' }).click()
   await expect(sentence(page)).toHaveText(AT_RISK)
   await page.getByRole('button', { name: `Membership of ${lost}` }).click()
@@ -73,7 +73,7 @@ test('a damaged member is shown as such, and refilled from the others out of its
   await startLocalCluster(page)
   await expect(sentence(page)).toHaveText(QUORATE)
   const damaged = (await leaderOf(page)) === 'n3' ? 'n2' : 'n3'
-  await goTo(page, 'Lab')
+  await goToLab(page, 'Options')
   const actions = page.getByRole('group', { name: `Actions on ${damaged}` })
   await actions.getByRole('button', { name: 'Kill' }).click()
   await expect(sentence(page)).toHaveText(AT_RISK)
@@ -109,7 +109,7 @@ test('without a leader nobody is asked to hand leadership on', async ({ quorate 
   await startLocalCluster(page)
   await expect(sentence(page)).toHaveText(QUORATE)
   const leader = await leaderOf(page)
-  await goTo(page, 'Lab')
+  await goToLab(page, 'Options')
   const handOn = page.getByRole('button', { name: 'Hand leadership on…' })
   await expect(handOn).toBeEnabled()
   const others = ['n1', 'n2', 'n3'].filter((name) => name !== leader)

@@ -1,7 +1,7 @@
 /** The options of a cluster: chosen as it is created, seen in force, changed while it runs and under load; and members of a chosen kind. */
 import type { Page } from '@playwright/test'
 import { expect, test } from './support'
-import { allAgree, AT_RISK, chooseLanguage, goTo, inBothThemes, leaderOf, QUORATE, sentence, startLocalCluster } from './support/story'
+import { allAgree, AT_RISK, chooseLanguage, goTo, goToLab, inBothThemes, leaderOf, QUORATE, sentence, startLoad, startLocalCluster } from './support/story'
 
 const RESTARTS = { timeout: 90_000 }
 
@@ -23,7 +23,7 @@ test('options chosen at the beginning are in force, and one is changed under loa
   await startLocalCluster(page)
   await expect(sentence(page)).toHaveText(QUORATE)
 
-  await goTo(page, 'Lab')
+  await goToLab(page, 'Options')
   await expect(rowOf(page, 'Protocol')).toContainText('Raft')
   await expect(rowOf(page, 'State machine')).toContainText('locks, queues and counters')
   await expect(rowOf(page, 'Reads')).toContainText('Quorumdefault')
@@ -33,9 +33,11 @@ test('options chosen at the beginning are in force, and one is changed under loa
   await expect(rowOf(page, 'Kept after')).toContainText('500 entries')
   await expect(rowOf(page, 'Election timeout')).toContainText('150 to 300 ms')
 
-  await page.getByRole('button', { name: 'Start', exact: true }).last().click()
+  await goToLab(page, 'Cockpit')
+  await startLoad(page)
   await expect.poll(() => numberOf(page, 'Completed'), { timeout: 30_000 }).toBeGreaterThan(100)
 
+  await goToLab(page, 'Options')
   // By the keyboard alone: the button, the field, the answer.
   await panel(page).getByRole('button', { name: 'Change…' }).focus()
   await page.keyboard.press('Enter')
@@ -58,6 +60,7 @@ test('options chosen at the beginning are in force, and one is changed under loa
   await expect(progress(page)).toBeHidden(RESTARTS)
   await expect(rowOf(page, 'Forwarding')).toContainText('On')
   await expect(sentence(page)).toHaveText(QUORATE, RESTARTS)
+  await goToLab(page, 'Cockpit')
   const before = await numberOf(page, 'Completed')
   await expect.poll(() => numberOf(page, 'Completed'), { timeout: 30_000 }).toBeGreaterThan(before + 100)
   expect(await numberOf(page, 'Errors')).toBe(0)
@@ -72,7 +75,7 @@ test('options chosen at the beginning are in force, and one is changed under loa
   const again = await quorate.restart()
   await again.getByRole('navigation', { name: 'Clusters' }).getByRole('link', { name: /Local cluster/ }).click()
   await expect(sentence(again)).toHaveText(QUORATE, { timeout: 60_000 })
-  await goTo(again, 'Lab')
+  await goToLab(again, 'Options')
   await expect(rowOf(again, 'Snapshot after')).toContainText('20,000 entries')
 })
 
@@ -85,7 +88,7 @@ test('a change waits for a member that does not answer, is cancelled, and goes o
   const leader = await leaderOf(page)
   // A follower that is restarted after the other followers.
   const last = leader === 'n5' ? 'n4' : 'n5'
-  await goTo(page, 'Lab')
+  await goToLab(page, 'Options')
   const actions = page.getByRole('group', { name: `Actions on ${last}` })
   await actions.getByRole('button', { name: 'Pause' }).click()
   await expect(sentence(page)).toHaveText(AT_RISK, { timeout: 30_000 })
@@ -120,7 +123,7 @@ test('how reads are answered waits for a stop; what cannot be done says why', as
   const { page, transport } = quorate
   await startLocalCluster(page)
   await expect(sentence(page)).toHaveText(QUORATE)
-  await goTo(page, 'Lab')
+  await goToLab(page, 'Options')
   await page.getByRole('group', { name: 'Actions on n3' }).getByRole('button', { name: 'Kill' }).click()
   await expect(sentence(page)).toHaveText(AT_RISK)
   await panel(page).getByRole('button', { name: 'Change…' }).click()
@@ -146,7 +149,7 @@ test('how reads are answered waits for a stop; what cannot be done says why', as
   const base = page.url()
   await chooseLanguage(page, 'zh-CN')
   await page.goto(base)
-  await page.getByRole('region', { name: '成员的运行选项' }).scrollIntoViewIfNeeded()
+  await page.getByRole('radio', { name: '选项' }).click()
   await page.getByRole('region', { name: '成员的运行选项' }).getByRole('button', { name: '更改…' }).click()
   await page.getByRole('alertdialog').getByRole('switch', { name: '转发' }).click()
   await expect(page.getByRole('alertdialog').getByText('成员逐个重启，前一个追上进度后才轮到下一个：')).toBeVisible()
@@ -162,7 +165,7 @@ test('PBFT has an option of its own, and what its replicas do not say is shown a
   await page.getByRole('switch', { name: 'Tentative execution' }).click()
   await page.getByRole('button', { name: 'Start a local 4-node cluster' }).click()
   await expect(sentence(page)).toHaveText(allAgree(4), { timeout: 60_000 })
-  await goTo(page, 'Lab')
+  await goToLab(page, 'Options')
   await expect(rowOf(page, 'Protocol')).toContainText('PBFT')
   await expect(rowOf(page, 'Tentative execution')).toContainText('Ondefault Off')
   await expect(rowOf(page, 'Checkpoint interval').getByRole('img', { name: 'The members do not say' })).toBeVisible()
@@ -182,7 +185,7 @@ test('a node joins as what it was chosen to be: a learner does not vote, a witne
   const { page, transport } = quorate
   await startLocalCluster(page)
   await expect(sentence(page)).toHaveText(QUORATE)
-  await goTo(page, 'Lab')
+  await goToLab(page, 'Options')
   const dialog = page.getByRole('alertdialog')
   await page.getByRole('button', { name: 'Add a node…' }).click()
   await dialog.getByRole('radio', { name: 'Learner' }).click()

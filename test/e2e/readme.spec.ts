@@ -1,7 +1,7 @@
 /** The pictures of the README, taken of real clusters: `npm run e2e -- readme`, then copy them as docs/HACKING.md says. */
 import type { Page } from '@playwright/test'
 import { expect, screenshotPath, test } from './support'
-import { allAgree, AT_RISK, goTo, leaderOf, QUORATE, sentence, startLocalCluster } from './support/story'
+import { allAgree, AT_RISK, goTo, leaderOf, QUORATE, sentence, startLoad, startLocalCluster } from './support/story'
 
 
 async function pictureOf(page: Page, name: string): Promise<void> {
@@ -16,7 +16,7 @@ test('a cluster under load that lost its leader once, in pictures', { tag: '@pic
   await startLocalCluster(page)
   await expect(sentence(page)).toHaveText(QUORATE)
   await goTo(page, 'Lab')
-  await page.getByRole('button', { name: 'Start', exact: true }).last().click()
+  await startLoad(page)
   const completed = page.locator('dl').getByText('Completed', { exact: true }).locator('xpath=following-sibling::dd')
   const completedNow = async (): Promise<number> => Number((await completed.innerText()).replace(/\D/g, '') || '0')
   await expect.poll(completedNow, { timeout: 60_000 }).toBeGreaterThan(3_000)
@@ -63,11 +63,8 @@ test('a PBFT cluster with a liar in it, in a picture', { tag: '@pictures' }, asy
   await page.getByRole('button', { name: 'Start a local 4-node cluster' }).click()
   await expect(sentence(page)).toHaveText(allAgree(4), { timeout: 60_000 })
   await goTo(page, 'Lab')
-  await page.getByRole('button', { name: 'Start', exact: true }).last().click()
+  await startLoad(page)
   await page.getByLabel(`Behaviour of ${await leaderOf(page)}`).selectOption({ label: 'Equivocates' })
   await expect(sentence(page)).toHaveText(/^Writes go on\. .* n\d has broken the protocol/, { timeout: 60_000 })
-  // Exactly: what is read out to a screen reader holds the same words.
-  await expect(page.getByText('Local cluster is starting', { exact: true })).toBeHidden({ timeout: 30_000 })
-  await page.getByRole('button', { name: 'Stop the cluster' }).scrollIntoViewIfNeeded()
   await pictureOf(page, 'pbft')
 })

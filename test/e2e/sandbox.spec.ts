@@ -1,7 +1,7 @@
 /** A newcomer's first hour: a local cluster, its leader killed, a partition healed, load, and the history found again. */
 import type { Page } from '@playwright/test'
 import { expect, screenshotPath, test } from './support'
-import { goTo, leaderOf, openCluster, QUORATE, sentence, startLocalCluster, termOf } from './support/story'
+import { goTo, goToLab, leaderOf, openCluster, QUORATE, sentence, startLoad, startLocalCluster, termOf } from './support/story'
 
 async function keep(page: Page, name: string): Promise<void> {
   await page.screenshot({ path: screenshotPath(name) })
@@ -24,9 +24,11 @@ test('the leader is killed: another leads in a later term, an alert fires, and t
   const leader = await leaderOf(page)
   const term = await termOf(page)
   await goTo(page, 'Lab')
-  await page.getByRole('group', { name: `Actions on ${leader}` }).getByRole('button', { name: 'Kill' }).click()
+  const drawn = page.getByRole('region', { name: 'Drawing' }).locator(`[data-node="${leader}"]`)
+  await drawn.press('k')
+  await drawn.press('Enter')
   await expect(sentence(page)).toHaveText(new RegExp(`^Writes go on\\. .* ${leader} is down.*losing one more stops writes\\.$`))
-  await expect(page.getByText(`${leader} was killed`)).toBeVisible()
+  await expect(page.getByRole('list', { name: 'What each fault did' })).toContainText(new RegExp(`${leader}.* killed.*Without a leader for [\\d.]+ m?s\\.`))
   await keep(page, `lab-killed-${transport}`)
 
   await goTo(page, 'Alerts')
@@ -52,16 +54,17 @@ test('load goes on through a partition of the leader, and healing ends it', asyn
   await expect(sentence(page)).toHaveText(QUORATE)
   const leader = await leaderOf(page)
   await goTo(page, 'Lab')
-  await page.getByRole('button', { name: 'Start', exact: true }).last().click()
+  await startLoad(page)
   const completed = page.locator('dl').getByText('Completed', { exact: true }).locator('xpath=following-sibling::dd')
   const completedNow = async (): Promise<number> => Number((await completed.innerText()).replace(/\D/g, '') || '0')
   await expect.poll(completedNow, { timeout: 30_000 }).toBeGreaterThan(100)
 
+  await goToLab(page, 'Links')
   const member = page.locator(`[data-member="${leader}"]`)
   await member.focus()
   await member.press('ArrowRight')
   await page.getByRole('button', { name: 'Partition', exact: true }).last().click()
-  await expect(page.getByText(/^Partition: /)).toBeVisible()
+  await expect(page.getByRole('button', { name: /^Undo: Partition: / })).toBeVisible()
   await expect.poll(() => leaderOf(page), { timeout: 30_000 }).not.toBe(leader)
   const before = await completedNow()
   await expect.poll(completedNow, { timeout: 30_000 }).toBeGreaterThan(before + 100)
@@ -72,7 +75,7 @@ test('load goes on through a partition of the leader, and healing ends it', asyn
   await goTo(page, 'Lab')
   await page.getByRole('button', { name: 'Heal all' }).click()
   await expect(sentence(page)).toHaveText(QUORATE)
-  await expect(page.getByText('None. The cluster runs undisturbed.')).toBeVisible()
+  await expect(page.getByText('0 in force')).toBeVisible()
   await goTo(page, 'Replication')
   await expect(page.locator('canvas').first()).toBeVisible()
   await keep(page, `replication-${transport}`)

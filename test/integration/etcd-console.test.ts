@@ -69,7 +69,7 @@ describe.skipIf(!etcdInstalled())('an attached etcd', () => {
       const { topology } = await derivationOf(second.client, clusterId)
       return topology.nodes.length === 3 && topology.nodes.every((node) => node.reachability === 'refused') && topology
     })
-    expect(dead.nodes.map((node) => node.name).sort()).toEqual(['n1', 'n2', 'n3'])
+    expect(dead.nodes.map((node) => node.name)).toEqual(['n1', 'n2', 'n3'])
     for (const member of etcd.members) etcd.restart(member.name)
     await untilState(second.client, clusterId, 'quorate', 30_000)
     expect(value(await second.client.call('engines.detach', { clusterId }))).toBeNull()

@@ -72,6 +72,8 @@ export interface ProtocolDescription {
    * majority. False: members crash at worst, and the answer of one member counts.
    */
   readonly mayLie: boolean
+  /** Operations a second that a whole cluster on one small machine carries with ease. The load begins with it. */
+  readonly easyRatePerSecond: number
   /** The kinds of members that a group may have. */
   readonly members: readonly MemberKind[]
   /** What orders the reigns of its leaders. */

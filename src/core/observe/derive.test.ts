@@ -180,6 +180,12 @@ describe('margin', () => {
 })
 
 describe('disagreement', () => {
+  test('of two leaders the one of the older term is deposed, but a candidate deposes nobody', () => {
+    const deposed = (other: NodeObservation): string[] => derive(momentOf([leader('n1', { term: 6 }), other]), NOW).topology.nodes.filter((node) => node.isDeposed).map(({ id }) => id)
+    expect(deposed(leader('n2'))).toEqual(['n1'])
+    expect(deposed(answered('n2', { role: 'candidate' }))).toEqual([])
+  })
+
   test('two leaders in one term are critical', () => {
     const moment = momentOf([leader('n1', { leader: 'n1' }), leader('n2'), answered('n3')])
     const { disagreements, issues } = derive(moment, NOW)

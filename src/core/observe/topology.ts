@@ -1,7 +1,7 @@
 import type { LinkObservation, Measured } from '../observation'
 import { isUnknown, unknown } from '../observation'
 import { leadingVoice } from './lag-readings'
-import type { Survey, Voice } from './survey'
+import { compareFences, leads, type Survey, type Voice } from './survey'
 import type { ClusterDerivation, TopologyLink, TopologyNode } from './types'
 
 function nodeOf(voice: Voice): TopologyNode {
@@ -14,6 +14,15 @@ function nodeOf(voice: Voice): TopologyNode {
     fence: group?.fence ?? why,
   }
   return { ...node, ...(domain === undefined ? {} : { domain }), ...(half === undefined ? {} : { half }), ...(group?.refill === undefined ? {} : { isRefilling: true as const }) }
+}
+
+function nodesOf({ voices }: Survey): TopologyNode[] {
+  const reignOf = ({ group }: Voice) => (group !== null && leads(group) && !isUnknown(group.fence) ? group.fence : null)
+  const reigns = voices.flatMap((voice) => reignOf(voice) ?? [])
+  return voices.map((voice) => {
+    const own = reignOf(voice)
+    return own !== null && reigns.some((other) => compareFences(own, other) === -1) ? { ...nodeOf(voice), isDeposed: true } : nodeOf(voice)
+  })
 }
 
 /** What the sender and the receiver say of one direction of a link. */
@@ -75,7 +84,7 @@ function assumedLinks(survey: Survey): TopologyLink[] {
 
 export function topologyOf(survey: Survey): ClusterDerivation['topology'] {
   const measured = measuredLinks(survey)
-  return { nodes: survey.voices.map(nodeOf), links: measured.length > 0 ? measured : assumedLinks(survey) }
+  return { nodes: nodesOf(survey), links: measured.length > 0 ? measured : assumedLinks(survey) }
 }
 
 /** A figure, if it is known. */

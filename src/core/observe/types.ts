@@ -53,6 +53,8 @@ export interface TopologyNode {
   readonly heardAtMs: number | null
   readonly fence: Measured<Fence>
   readonly domain?: string
+  /** It says that it leads, and another member leads in a later epoch. */
+  readonly isDeposed?: true
   /** Between two configurations (joint consensus): it votes in this one only. */
   readonly half?: 'outgoing' | 'incoming'
   /** It lost its log and gets it from the others: it does not vote yet. */

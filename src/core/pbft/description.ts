@@ -1,7 +1,7 @@
 import type { ProtocolDescription } from '../machine'
 
 export const PBFT = {
-  title: 'PBFT', sizes: [1, 4, 7], mayLie: true, members: ['voter'], epoch: 'view', roles: { leader: 'primary', follower: 'replica' },
+  title: 'PBFT', sizes: [1, 4, 7], mayLie: true, easyRatePerSecond: 10, members: ['voter'], epoch: 'view', roles: { leader: 'primary', follower: 'replica' },
   unsupported: {
     'change-members': { message: 'The members of a PBFT cluster are fixed when it is created.', hint: 'Create another cluster with the number of nodes you want.' },
     'transfer-leadership': { message: 'The primary of a PBFT cluster follows from its view; nobody chooses it.', hint: 'Stop the primary: the others change the view.' },

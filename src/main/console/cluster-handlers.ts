@@ -17,6 +17,12 @@ export function clusterHandlers({ registry, live, lists }: ClusterHandlersOption
     'clusters.list': () => ok(registry.list()),
     'clusters.rename': ({ clusterId, name }) => registry.rename(clusterId, name),
     'clusters.mark': ({ clusterId, critical }) => registry.mark(clusterId, critical),
+    'clusters.zone': ({ clusterId, nodeId, zone }) => {
+      if (!live.view(clusterId).moment.expected.some(({ id }) => id === nodeId)) return fail('not-found', 'There is no such member.')
+      const kept = registry.zone(clusterId, nodeId, zone)
+      live.expected(clusterId)
+      return kept
+    },
     'clusters.order': ({ clusterIds }) => registry.order(clusterIds),
     'clusters.view': ({ clusterId }) => (registry.get(clusterId) ? ok(live.view(clusterId)) : fail('not-found', 'There is no such cluster.')),
     'clusters.watch': (_input, sink) => {

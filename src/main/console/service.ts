@@ -120,7 +120,7 @@ export class ConsoleService {
       hosts: (clusterId) => this.usedHosts.wordsOn(clusterId), cluster: (clusterId) => this.registry.get(clusterId),
     })
     this.recorder.health.onChange(() => this.tellBadge())
-    this.live = createLive({ nowMs, delayMs: () => this.sleep.delayMs(), thresholds: (clusterId) => this.thresholds(clusterId), onSettled: (settled) => this.settled(settled) })
+    this.live = createLive({ nowMs, zonesOf: this.registry.zonesOf, delayMs: () => this.sleep.delayMs(), thresholds: (clusterId) => this.thresholds(clusterId), onSettled: (settled) => this.settled(settled) })
     this.desk = createQuestionDesk(openAllowedCommands(directory.path, nowMs), openKeptSecrets(directory.path, options.secrets, options))
     this.hosts = new Hosts({
       local: localHost({ directory: directory.file('sandboxes'), fork: options.forkAgent, parse: parseFromAgent, log }),

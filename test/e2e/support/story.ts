@@ -56,6 +56,13 @@ export async function startLocalCluster(page: Page): Promise<void> {
   await expect(sentence(page)).toHaveText(QUORATE, { timeout: 30_000 })
 }
 
+export async function goToLab(page: Page, part: 'Cockpit' | 'Links' | 'Options'): Promise<void> {
+  await goTo(page, 'Lab')
+  await page.getByRole('radio', { name: part }).click()
+}
+
+export const startLoad = (page: Page): Promise<void> => page.getByRole('button', { name: 'Start the load' }).first().click()
+
 export async function openCluster(page: Page, name: string): Promise<void> {
   await page.getByRole('navigation', { name: 'Clusters' }).getByRole('link', { name: new RegExp(name) }).click()
 }

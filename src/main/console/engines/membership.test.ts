@@ -11,6 +11,7 @@ const ids = (membership: Membership): string[] => expectedOf(membership).map((ea
 
 describe('before anybody answers', () => {
   test('the endpoints given stand for the members', () => {
+    expect(expectedOf(newMembership(['n10:1', 'n2:1'])).map(({ name }) => name)).toEqual(['n2:1', 'n10:1'])
     expect(expectedOf(newMembership(['x:1', 'y:2', 'x:1']))).toEqual([
       { id: 'x:1', name: 'x:1', endpoint: 'x:1', voter: true }, { id: 'y:2', name: 'y:2', endpoint: 'y:2', voter: true },
     ])

@@ -70,10 +70,14 @@ export function targetsOf(membership: Membership): readonly Place[] {
  * The members that must be shown. Before any member list is known, the endpoints given; afterwards the members: an endpoint that is
  * nobody's known address is asked on, but is not counted as one more voter.
  */
+/** Engines list members by id. People look for n2 before n10. */
+const BY_NAME = new Intl.Collator('en', { numeric: true })
+
 export function expectedOf(membership: Membership): readonly ExpectedMember[] {
   const voterOf = new Map(membership.members.map((member) => [member.id, member.voter]))
   return targetsOf(membership)
     .filter((target) => target.memberId !== null || membership.members.length === 0)
+    .sort((one, other) => BY_NAME.compare(one.name, other.name))
     .map((target) => ({
       id: target.nodeId, name: target.name, endpoint: target.endpoint,
       voter: target.memberId === null ? true : (voterOf.get(target.memberId) ?? true),

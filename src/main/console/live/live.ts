@@ -25,11 +25,15 @@ export interface LiveOptions {
   /** How late this process is with reading what members say. */
   readonly delayMs: () => number
   readonly thresholds: (clusterId: string) => Thresholds
+  /** The zones that the user gave to members, by their ids. */
+  readonly zonesOf?: (clusterId: string) => ReadonlyMap<string, string>
   readonly onSettled: (settled: Settled) => void
 }
 
 interface Entry {
   moment: ClusterMoment
+  /** The members to expect, without the zones of the user. */
+  members?: readonly ExpectedMember[]
   /** The moment told last. */
   told: ClusterMoment | null
   pending: NodeObservation[]
@@ -60,6 +64,17 @@ function settle(entry: Entry, options: Omit<LiveOptions, 'onSettled'>): Settled 
   const events = observations.length > 0 ? eventsBetween(told, moment, thresholds, earlier) : []
   Object.assign(entry, { timer: null, pending: [], changed: false, earlier: remember(earlier, moment, thresholds), view, told: observations.length > 0 ? moment : told } satisfies Partial<Entry>)
   return { moment, observations, events, changed, derivation }
+}
+
+function expectMembers(entry: Entry, zones: ReadonlyMap<string, string> | undefined, members = entry.members ?? []): void {
+  const ids = new Set(members.map((member) => member.id))
+  const expected = members.map((member) => {
+    const domain = zones?.get(member.id)
+    return domain === undefined ? member : { ...member, domain }
+  })
+  entry.members = members
+  // A member that is not expected and has not spoken as itself lately would be shown forever.
+  entry.moment = { ...entry.moment, expected, observations: entry.moment.observations.filter((each) => each.reachability === 'ok' || ids.has(each.nodeId)) }
 }
 
 function hear(entry: Entry, observation: NodeObservation): void {
@@ -109,12 +124,11 @@ export function createLive(options: LiveOptions) {
       hear(entry, observation)
       soon(entry)
     },
-    expected: (clusterId: string, expected: readonly ExpectedMember[]): void => {
+    /** Without `members`: the same members, whose zones have changed. */
+    expected: (clusterId: string, members?: readonly ExpectedMember[]): void => {
       if (closed) return
       const entry = entryOf(clusterId)
-      const ids = new Set(expected.map((member) => member.id))
-      // A member that is not expected and has not spoken as itself lately would be shown forever.
-      entry.moment = { ...entry.moment, expected, observations: entry.moment.observations.filter((each) => each.reachability === 'ok' || ids.has(each.nodeId)) }
+      expectMembers(entry, options.zonesOf?.(clusterId), members)
       soon(entry)
     },
     /** Derives the view from everything heard until now. Watchers get the same after `GATHER_MS` at most. */

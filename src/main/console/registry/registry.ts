@@ -3,7 +3,8 @@ import * as v from 'valibot'
 import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import type { ClusterInfo } from '../../../contract/clusters'
-import { clusterId, clusterName } from '../../../contract/fields'
+import { clusterId, clusterName, nodeId } from '../../../contract/fields'
+import { zoneName } from '../../../contract/system'
 
 /** Where the list is kept; the data directory's document fits. */
 export interface RegistryDocument {
@@ -18,6 +19,8 @@ export const registrySchema = v.object({
     v.array(v.object({
       id: clusterId, name: clusterName, kind: v.pipe(v.string(), v.maxLength(40)), engine: v.pipe(v.string(), v.maxLength(100)),
       critical: v.boolean(), group: v.nullable(v.pipe(v.string(), v.maxLength(60))), createdAtMs: v.number(),
+      /** The zones that the user gave to members. */
+      zones: v.exactOptional(v.array(v.tuple([nodeId, zoneName]))),
       /** What the engine keeps of the cluster, and parses itself. */
       record: v.exactOptional(v.unknown()),
     })),
@@ -39,7 +42,7 @@ export function createRegistry(document: RegistryDocument, onChange: () => void)
   const paused = new Set<string>()
   const known = (): readonly Kept[] => document.get().clusters
   const find = (id: string): Kept | undefined => known().find((each) => each.id === id)
-  const info = ({ record, ...kept }: Kept): ClusterInfo => ({ ...kept, isManaged: record === undefined, paused: paused.has(kept.id) })
+  const info = ({ record, zones: _zones, ...kept }: Kept): ClusterInfo => ({ ...kept, isManaged: record === undefined, paused: paused.has(kept.id) })
   const plain = (name: string): string => name.normalize('NFC').trim().toLowerCase()
   /** Names are compared as people read them: without regard to case. */
   const nameTaken = (name: string, exceptId?: string): boolean => known().some((each) => each.id !== exceptId && plain(each.name) === plain(name))
@@ -78,6 +81,11 @@ export function createRegistry(document: RegistryDocument, onChange: () => void)
       return change(id, (kept) => ({ ...kept, name }))
     },
     mark: (id: string, critical: boolean) => change(id, (kept) => ({ ...kept, critical })),
+    zonesOf: (id: string): ReadonlyMap<string, string> => new Map(find(id)?.zones),
+    zone: (id: string, member: string, zone: string | null) => change(id, (kept) => {
+      const others = (kept.zones ?? []).filter(([each]) => each !== member)
+      return { ...kept, zones: zone === null ? others : [...others, [member, zone]] }
+    }),
     /** Ids left out keep their order, after those named. */
     order: (ids: readonly string[]): Outcome => {
       const first = [...new Set(ids)].flatMap((id) => find(id) ?? [])

@@ -2,6 +2,7 @@
 import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import type { ProtocolName } from '../../../core/machine'
+import { PROTOCOLS } from '../../../core/protocols'
 import { AGENT_LIMITS, type PeerAddress } from '../../../contract/agent'
 import { LOAD_DEFAULTS, type LoadSample, type LoadSettings, type LoadState } from '../../../contract/load'
 import type { Log } from '../../../contract/ports'
@@ -34,7 +35,8 @@ export class Load {
 
   constructor(options: LoadOptions) {
     this.options = options
-    this.current = { clusterId: options.clusterId, running: false, settings: LOAD_DEFAULTS, startedAtMs: null, samples: [], totals: NO_TOTALS }
+    const settings = { ...LOAD_DEFAULTS, ratePerSecond: PROTOCOLS[options.protocol].easyRatePerSecond }
+    this.current = { clusterId: options.clusterId, running: false, settings, startedAtMs: null, samples: [], totals: NO_TOTALS }
   }
 
   state(): LoadState {

@@ -114,6 +114,7 @@ function clusterHandlers(world: World): Some {
   return {
     'clusters.list': () => ok(infos()),
     'clusters.rename': ({ clusterId, name }) => world.on(clusterId, (member) => ((member.info = { ...member.info, name }), null)),
+    'clusters.zone': ({ clusterId }) => world.on(clusterId, () => null),
     'clusters.mark': ({ clusterId, critical }) => world.on(clusterId, (member) => ((member.info = { ...member.info, critical }), null)),
     'clusters.view': ({ clusterId }) => world.on(clusterId, ({ cluster }) => viewOf(cluster, Date.now())),
     'clusters.watch': (_input, sink) => world.watch(sink, infos),

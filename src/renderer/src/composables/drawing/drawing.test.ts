@@ -12,6 +12,8 @@ const link = (over: Partial<TopologyLink> = {}): TopologyLink => ({ from: 'n1', 
 
 describe('what a member looks like', () => {
   it('is down when it does not answer, whatever it last said', () => expect(glyphOf(node({ role: 'leader', reachability: 'timeout' }), new Map())).toBe('down'))
+  it('is not down when it was stopped on purpose', () => expect(glyphOf(node({ reachability: 'stopped' }), new Map())).toBe('stopped'))
+  it('wears no crown once it is deposed', () => expect(glyphOf(node({ role: 'leader', isDeposed: true }), new Map())).toBe('deposed'))
   it('is paused where the sandbox says so', () => expect(glyphOf(node({ reachability: 'timeout' }), new Map([['n1', 'paused']]))).toBe('paused'))
   it('is unknown where it does not say its role', () => expect(glyphOf(node({ role: unknown('not-reported') }), new Map())).toBe('unknown'))
   it('carries its epoch as text and hue', () => {

@@ -21,9 +21,10 @@ export type ProcessStates = ReadonlyMap<string, NodeProcessState>
 export function glyphOf(node: TopologyNode, processes: ProcessStates): Glyph {
   if (processes.get(node.id) === 'paused') return 'paused'
   if (node.reachability === 'unknown') return 'unknown'
+  if (node.reachability === 'stopped') return 'stopped'
   if (node.reachability !== 'ok') return 'down'
   if (isUnknown(node.role)) return 'unknown'
-  return node.role
+  return node.isDeposed ? 'deposed' : node.role
 }
 
 /** The word for what is drawn: more than one state is drawn as down. */
@@ -35,7 +36,7 @@ export function roleKeyOf(node: TopologyNode, glyph: Glyph): Glyph | 'damaged' |
 export function drawingNodes(nodes: readonly TopologyNode[], processes: ProcessStates, say: Say): readonly DrawingNode[] {
   return nodes.map((node) => {
     const glyph = glyphOf(node, processes)
-    const roleText = say(`drawing.roles.${roleKeyOf(node, glyph)}`)
+    const roleText = say(`drawing.roles.${glyph === 'down' && processes.get(node.id) === 'killed' ? 'killed' : roleKeyOf(node, glyph)}`)
     const voting = node.half !== undefined ? `${roleText} · ${say(`drawing.halves.${node.half}`)}` : node.voter ? roleText : `${roleText} · ${say('drawing.nonVoter')}`
     const epoch = isUnknown(node.fence) ? null : node.fence
     const epochText = epoch === null ? null : `${say(`drawing.epochLetter.${epoch.kind}`)}${fenceText(epoch)}`
@@ -56,10 +57,19 @@ export function weightOf(rttMs: Measured<number>): number {
   return Math.round(Math.max(1, Math.min(4, 3.4 - Math.log10(Math.max(0.05, rttMs)) * 0.9)) * 10) / 10
 }
 
+/** Making a format costs far more than using it, and every link is written anew with every answer. */
+const formats = new Map<string, Intl.NumberFormat>()
+function formatOf(locale: string, options: Intl.NumberFormatOptions): Intl.NumberFormat {
+  const key = JSON.stringify([locale, options])
+  const format = formats.get(key) ?? new Intl.NumberFormat(locale, options)
+  formats.set(key, format)
+  return format
+}
+
 export function rttText(rttMs: Measured<number>, locale: string): string | null {
   if (isUnknown(rttMs)) return null
   const digits = rttMs < 1 ? 2 : rttMs < 10 ? 1 : 0
-  return `${new Intl.NumberFormat(locale, { minimumFractionDigits: digits, maximumFractionDigits: digits }).format(rttMs)} ms`
+  return `${formatOf(locale, { minimumFractionDigits: digits, maximumFractionDigits: digits }).format(rttMs)} ms`
 }
 
 /** The kinds sent on a link now, the busiest first, each per second; null where nothing is sent. */
@@ -76,7 +86,7 @@ const RATE_KINDS_SHOWN = 2
 export function rateText(link: TopologyLink, say: Say, locale: string): string | null {
   const rates = ratesOf(link)
   if (rates.length === 0) return null
-  const number = new Intl.NumberFormat(locale, { maximumSignificantDigits: 3 })
+  const number = formatOf(locale, { maximumSignificantDigits: 3 })
   const named = rates.slice(0, RATE_KINDS_SHOWN).map((rate) => `${kindText(rate.kind, say)} ${number.format(rate.perSecond)}`)
   const rest = rates.slice(RATE_KINDS_SHOWN).reduce((sum, rate) => sum + rate.perSecond, 0)
   return `${named.join(' · ')}${rest > 0 ? ` · +${number.format(rest)}` : ''}/s`

@@ -26,7 +26,7 @@ async function confirmed(): Promise<void> {
   const result = await props.run()
   busy.value = false
   if (!result.ok) return void (error.value = `${props.failed}. ${lineOf(tellFailure(result.error))}`)
-  toasts.show(props.done(result.value))
+  toasts.update('operation', props.done(result.value))
   emit('close')
 }
 </script>

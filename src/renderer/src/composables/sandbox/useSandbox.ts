@@ -37,7 +37,8 @@ export function useSandbox(clusterId: string) {
     busy.value = new Set([...busy.value, what])
     const result = await call()
     busy.value = new Set([...busy.value].filter((one) => one !== what))
-    if (!result.ok) toasts.fail(title, result.error)
+    if (result.ok) toasts.withdraw(`${clusterId} ${what}`)
+    else toasts.fail(title, result.error, `${clusterId} ${what}`)
     return result.ok
   }
   /** Faults act on the present: in the past they are neither shown nor changed. */

@@ -14,7 +14,7 @@ import { positionScale, type Scope } from '../../composables/consensus/positions
 import { useTimeline } from './useTimeline'
 
 const props = defineProps<{ clusterId: string }>()
-const { t } = useI18n()
+const { t, locale } = useI18n()
 const tellFailure = useFailure()
 const time = useTime()
 const say = useSentence()
@@ -28,6 +28,7 @@ const range = useTimeRange(spanMs, props.clusterId)
 const recorded = useTimeline(props.clusterId, range, computed(() => moments.liveMoment(props.clusterId)), computed(() => time.isLive))
 const members = computed(() => derivation.value?.topology.nodes ?? [])
 const nameOf = (id: string): string => members.value.find((member) => member.id === id)?.name ?? id
+const listOf = (ids: readonly string[]): string => new Intl.ListFormat(locale.value).format(ids.map(nameOf))
 const lanes = computed(() => (recorded.timeline.value ? lanesOf(recorded.timeline.value, members.value, range.value) : []))
 const elections = computed(() => electionsIn(lanes.value))
 
@@ -63,7 +64,7 @@ const stateText = computed(() => (derivation.value ? say(derivation.value.senten
         <p class="verdict" :class="{ differs: derivation.disagreements.length > 0 }">
           <template v-if="derivation.disagreements.length === 0">{{ derivation.margin.answering < 2 ? t('consensus.matrix.alone') : t('consensus.matrix.agree') }}</template>
           <template v-for="one of derivation.disagreements" v-else :key="one.about">
-            <b>{{ t(`consensus.about.${one.about}`) }}</b> {{ one.views.map((view) => t('consensus.matrix.view', { value: view.value, members: view.nodeIds.map(nameOf).join(', ') })).join('; ') }}<br>
+            <b>{{ t(`consensus.about.${one.about}`) }}</b> {{ one.views.map((view) => t('consensus.matrix.view', { value: view.value === NO_LEADER ? t('consensus.matrix.noLeader') : view.value, members: listOf(view.nodeIds) }, view.nodeIds.length)).join('; ') }}<br>
           </template>
         </p>
       </template>

@@ -1,31 +1,71 @@
 <script setup lang="ts">
-/** Every fault in force, each with its undo. */
+/** Each fault with its number: large what it did, small what was done, and its undo while it is in force. */
 import { useI18n } from 'vue-i18n'
 import { Undo2 } from 'lucide-vue-next'
+import type { Incident } from '../../../../contract/incidents'
 import type { FaultInForce } from '../../../../contract/sandbox'
-import { AgeText, Button } from '../../ui'
+import { useFormat, useSentence, useTime } from '../../composables'
+import type { Sandbox } from '../../composables/sandbox/useSandbox'
+import { Button, Panel } from '../../ui'
+import { costLine, type CostWords, type FaultRow } from './faults'
 import { faultTexts } from './model'
 
-const props = defineProps<{ faults: readonly FaultInForce[]; nameOf: (id: string) => string; busy: ReadonlySet<string>; disabled: boolean; past: boolean }>()
-const emit = defineEmits<{ undo: [faultId: string] }>()
+const props = defineProps<{ rows: readonly FaultRow[]; sandbox: Sandbox; hasLoad: boolean }>()
 const { t } = useI18n()
-const textOf = (fault: FaultInForce): string => faultTexts(fault, props.nameOf).map((part) => t(`lab.faults.${part.key}`, { ...part.parameters })).join(' · ')
+const time = useTime()
+const format = useFormat()
+const tell = useSentence()
+const EXACT_BELOW_MS = 10_000
+const words: CostWords = {
+  say: (key, parameters, count = 1) => t(`cockpit.cost.${key}`, parameters, count),
+  span: (ms) => (ms < EXACT_BELOW_MS ? format.value.milliseconds(ms) : format.value.span(ms)),
+  number: (value) => format.value.number(value),
+}
+const textOf = (fault: FaultInForce): string => faultTexts(fault).map((part) => t(`lab.faults.${part.key}`, { ...part.parameters })).join(' · ')
+const isOver = ({ untilMs }: Incident): boolean => untilMs !== null && untilMs <= (time.viewMs ?? Infinity)
+function effectOf({ incident, inForce }: FaultRow): string {
+  if (!props.hasLoad && inForce.some(({ fault }) => fault.kind === 'lying')) return t('cockpit.liarNeedsLoad')
+  if (incident === null) return ''
+  if (!time.isLive && !isOver(incident)) return t('cockpit.cost.then')
+  return costLine(incident.cost, incident.untilMs ?? time.nowMs, words)
+}
 </script>
 
 <template>
-  <p v-if="faults.length === 0" class="faint">{{ past ? t('lab.faults.past') : t('lab.faults.none') }}</p>
-  <ul v-else class="faults">
-    <li v-for="fault of faults" :key="fault.id">
-      <span class="what">{{ textOf(fault) }}</span>
-      <AgeText :at-ms="fault.sinceMs" class="age" />
-      <Button size="s" :disabled="disabled" :busy="busy.has(fault.id)" :aria-label="t('lab.faults.undoOf', { what: textOf(fault) })" @press="emit('undo', fault.id)"><template #icon><Undo2 :size="13" aria-hidden="true" /></template>{{ t('lab.faults.undo') }}</Button>
-    </li>
-  </ul>
+  <Panel :heading="t('cockpit.faults')" flush>
+    <template v-if="time.isLive" #tools><small>{{ t('cockpit.inForce', { n: sandbox.faults.value.length }) }}</small></template>
+    <p v-if="rows.length === 0" class="none">{{ t(time.isLive ? 'cockpit.none' : 'cockpit.noneThen') }}</p>
+    <ul v-else tabindex="0" :aria-label="t('cockpit.faults')">
+      <li v-for="row of rows" :key="row.id">
+        <b v-if="row.number !== null" class="number" :title="t('cockpit.fault', { n: row.number })">{{ row.number }}</b>
+        <div class="words">
+          <p class="done"><time>{{ format.when(row.sinceMs) }}</time> {{ row.incident?.what[0] ? tell(row.incident.what[0]) : row.inForce.map(textOf).join() }}</p>
+          <p class="effect">{{ effectOf(row) }}</p>
+        </div>
+        <div class="undo" :class="{ several: row.inForce.length > 1 }">
+          <Button
+            v-for="fault of row.inForce" :key="fault.id" size="s" :busy="sandbox.busy.value.has(fault.id)" :aria-label="t('lab.faults.undoOf', { what: textOf(fault) })"
+            :title="textOf(fault)" @press="sandbox.removeFault(fault.id)"
+          >
+            <template #icon><Undo2 :size="13" aria-hidden="true" /></template>{{ t(row.inForce.length > 1 ? 'lab.faults.undoOf' : 'lab.faults.undo', { what: textOf(fault) }) }}
+          </Button>
+          <small v-if="row.inForce.length === 0 && row.incident && isOver(row.incident)">{{ t('cockpit.ended') }}</small>
+        </div>
+      </li>
+    </ul>
+  </Panel>
 </template>
 
 <style scoped>
-.faults { display: flex; flex-direction: column; }
-li { display: grid; grid-template-columns: 1fr auto auto; gap: var(--space-3); align-items: center; padding: 5px 0; border-bottom: 1px solid var(--line); }
-li:last-child { border-bottom: 0; }
-.age { font-size: var(--text-s); color: var(--text-3); white-space: nowrap; }
+.none { padding: var(--space-3); color: var(--text-3); }
+ul { height: 100%; overflow: auto; outline-offset: -2px; }
+li { display: grid; grid-template-columns: minmax(18px, auto) minmax(0, 1fr) auto; gap: var(--space-1) var(--space-2); align-items: start; padding: var(--space-2) var(--space-3); }
+li + li { border-top: 1px solid var(--line); }
+.number { padding: 0 4px; border-radius: var(--radius-round); background: var(--text-2); color: var(--surface-2); font-size: 11px; line-height: 18px; text-align: center; }
+.words { grid-column: 2; }
+.done { font-size: var(--text-s); }
+time { color: var(--text-3); }
+.effect { font-size: var(--text-l); font-weight: var(--weight-medium); }
+.undo { display: flex; flex-wrap: wrap; gap: var(--space-1); }
+.several { grid-column: 2 / -1; }
 </style>

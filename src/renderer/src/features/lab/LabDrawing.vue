@@ -1,36 +1,70 @@
 <script setup lang="ts">
-/** The drawing with a tool in hand: looking, cutting a link, or drawing a partition through it. */
+/** The drawing with a tool in hand. A link is pressed itself, or by its two members, which the keyboard reaches too. */
+import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { Crosshair, Hourglass, MoveRight, Pause, Scissors, Split, Zap } from 'lucide-vue-next'
+import { useKeys, useTime } from '../../composables'
+import { actionsFor } from '../../composables/sandbox/actions'
+import type { Sandbox } from '../../composables/sandbox/useSandbox'
 import { Segmented } from '../../ui'
 import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
 import type { DrawingLink, DrawingNode } from '../../ui/drawing/glyphs'
-import type { Tool } from './model'
+import { linkFaultOf, NO_FAULT } from './model'
 
-const tool = defineModel<Tool>('tool', { required: true })
-defineProps<{ nodes: readonly DrawingNode[]; links: readonly DrawingLink[]; aim: { readonly from: string; readonly to: string } | null; disabled: boolean }>()
-const emit = defineEmits<{ link: [from: string, to: string]; split: [groups: readonly [readonly string[], readonly string[]]] }>()
+const TOOLS = [
+  { value: 'aim', icon: Crosshair, keys: 'Escape' }, { value: 'kill', icon: Zap, keys: 'K' }, { value: 'pause', icon: Pause, keys: 'P' }, { value: 'cutBoth', icon: Scissors, keys: 'C' },
+  { value: 'cutOne', icon: MoveRight, keys: 'O' }, { value: 'partition', icon: Split, keys: 'D' }, { value: 'slow', icon: Hourglass, keys: 'S' },
+] as const
+type Tool = (typeof TOOLS)[number]['value']
+const LINK_FAULTS = { cutBoth: { cut: true }, cutOne: { cut: true, bothWays: false }, slow: { latencyMs: 200 } } as const
+const isForLinks = (each: Tool): each is keyof typeof LINK_FAULTS => each in LINK_FAULTS
+
+const props = defineProps<{ sandbox: Sandbox; nodes: readonly DrawingNode[]; links: readonly DrawingLink[]; aim: { readonly from: string; readonly to: string } | null; disabled: boolean }>()
+const emit = defineEmits<{ aim: [from: string, to: string]; split: [groups: readonly (readonly string[])[]] }>()
 const { t } = useI18n()
-const TOOLS: readonly Tool[] = ['aim', 'cutOne', 'cutBoth', 'partition']
+const time = useTime()
+const tool = ref<Tool>('aim')
+const chosen = ref<string | null>(null)
+const tools = computed(() => TOOLS.map((each) => ({ ...each, text: t(`lab.tools.${each.value}`) })))
+useKeys(() => t('lab.tool'), () => (props.disabled ? [] : tools.value.map(({ value, keys, text }) => ({ keys, text, run: () => (tool.value = value) }))))
+watch(tool, () => (chosen.value = null))
+watch(() => props.disabled, () => (tool.value = 'aim'))
+
+function onLink(from: string, to: string): void {
+  chosen.value = null
+  if (isForLinks(tool.value)) void props.sandbox.addFault(linkFaultOf({ ...NO_FAULT, from, to, ...LINK_FAULTS[tool.value] }))
+  else if (tool.value === 'aim' && !props.disabled) emit('aim', from, to)
+}
+function onMember(id: string): void {
+  if (tool.value === 'kill' || tool.value === 'pause') {
+    const state = props.sandbox.processes.value.get(id)
+    const action = tool.value === 'pause' && state === 'paused' ? 'resume' : tool.value
+    if (state && actionsFor(state).includes(action)) void props.sandbox.node(id, action)
+  } else if (chosen.value === id) chosen.value = null
+  else if (chosen.value !== null && isForLinks(tool.value)) onLink(chosen.value, id)
+  else chosen.value = id
+}
 </script>
 
 <template>
-  <div class="drawing">
-    <div class="bar">
-      <Segmented v-model="tool" :label="t('lab.tool')" :options="TOOLS.map((value) => ({ value, text: t(`lab.tools.${value}`) }))" :disabled="disabled" />
-      <p class="faint">{{ t(`lab.toolHints.${tool}`) }}</p>
-    </div>
-    <div class="stage" :class="tool">
-      <ClusterDrawing
-        :label="t('lab.drawing')" :nodes="nodes" :links="links" :selected-link="aim" show-rtt :draws-line="tool === 'partition' && !disabled"
-        @select-link="(from, to) => emit('link', from, to)" @split="(groups) => emit('split', groups)"
-      />
-    </div>
+  <div class="bar">
+    <Segmented v-if="time.isLive" v-model="tool" class="tools" :label="t('lab.tool')" :options="tools" :disabled="disabled" />
+    <p class="faint" aria-live="polite">{{ !time.isLive ? t('lab.past') : disabled ? t('lab.startFirst') : chosen && isForLinks(tool) ? t('cockpit.second', { name: chosen }) : t(`lab.toolHints.${tool}`) }}</p>
+  </div>
+  <div class="stage" :class="{ links: isForLinks(tool), members: tool === 'kill' || tool === 'pause' }" @keydown.esc.capture="tool = 'aim'">
+    <ClusterDrawing
+      :label="t('lab.drawing')" :nodes="nodes" :links="links" :selected-node="chosen" :selected-link="aim" show-rtt :draws-line="tool === 'partition'"
+      @select="onMember" @select-link="onLink" @clear="chosen = null" @split="emit('split', $event)"
+    />
   </div>
 </template>
 
 <style scoped>
-.bar { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-1) var(--space-3); padding: var(--space-2) var(--space-3) 0; }
-.stage { height: 380px; }
-.cutOne :deep(.half), .cutBoth :deep(.half) { cursor: crosshair; }
-.cutOne :deep(.half:hover .wire), .cutBoth :deep(.half:hover .wire) { stroke: var(--state-lost); }
+.bar { display: grid; justify-items: start; gap: var(--space-1); padding: var(--space-2) var(--space-3) 0; }
+.tools { flex-wrap: wrap; }
+.stage { flex: 1; min-height: 150px; contain: strict; }
+.stage > * { position: absolute; }
+.links :deep(.half), .members :deep(.node) { cursor: crosshair; }
+.stage.links :deep(.half:hover .wire) { stroke: var(--state-lost); }
+@media (max-width: 1200px) { .tools :deep(svg) { display: none; } }
 </style>

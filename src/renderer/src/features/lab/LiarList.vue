@@ -18,28 +18,26 @@ const options = computed(() => BEHAVIOURS.map((value) => ({ value, text: t(`lab.
 </script>
 
 <template>
-  <div class="liars">
-    <Notice v-if="counts.liars > tolerated" severity="critical">{{ t('lab.lies.tooMany', counts) }}</Notice>
-    <p v-else class="faint">{{ t('lab.lies.tolerated', counts, counts.liars) }}</p>
+  <div class="liars" role="group" :aria-label="t('lab.lies.heading')">
     <ul>
-      <li v-for="member of members" :key="member.id" :class="{ lying: behaviourOf(member.id) !== 'honest' }">
-        <span class="name">{{ member.name }}</span>
+      <li v-for="member of members" :key="member.id" :title="t(`lab.lies.hints.${behaviourOf(member.id)}`)">
+        {{ member.name }}
         <Select size="s" :model-value="behaviourOf(member.id)" :label="t('lab.lies.of', { name: member.name })" :options="options" :disabled="disabled || busy.has(`lie:${member.id}`)" @update:model-value="emit('lie', member.id, $event)" />
-        <span class="hint">{{ t(`lab.lies.hints.${behaviourOf(member.id)}`) }}</span>
         <p v-if="proven.includes(member.id)" class="proven">
           {{ t('lab.lies.proven') }}
           <Button size="s" :disabled="disabled" :busy="busy.has(`trust:${member.id}`)" @press="emit('trust', member.id)">{{ t('lab.lies.trust', { name: member.name }) }}</Button>
         </p>
       </li>
     </ul>
+    <Notice v-if="counts.liars > tolerated" severity="critical">{{ t('lab.lies.tooMany', counts) }}</Notice>
+    <p v-else class="faint">{{ t('lab.lies.tolerated', counts, counts.liars) }} {{ [...new Set(lies.values())].map((lie) => t(`lab.lies.hints.${lie}`)).join(' ') }}</p>
   </div>
 </template>
 
 <style scoped>
-.liars { display: flex; flex-direction: column; gap: var(--space-2); }
-.faint, .hint { font-size: var(--text-s); color: var(--text-3); }
-li { display: grid; grid-template-columns: 36px 126px minmax(0, 1fr); gap: var(--space-2); align-items: center; padding: 3px 0; }
-.proven { grid-column: 2 / -1; display: flex; gap: var(--space-2); align-items: center; font-size: var(--text-s); color: var(--state-lost); }
-.name { font-weight: var(--weight-medium); }
-.lying .name, .lying .hint { color: var(--state-lost); }
+.liars { border-top: 1px solid var(--line); }
+.faint { padding: 0 var(--space-2) var(--space-2); }
+ul { display: grid; grid-template-columns: repeat(auto-fit, minmax(128px, 1fr)); }
+li { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: var(--space-1); align-items: center; align-content: start; padding: var(--space-2) var(--space-2) var(--space-1); font-size: var(--text-s); }
+.proven { grid-column: 1 / -1; display: grid; justify-items: start; color: var(--state-lost); }
 </style>

@@ -5,7 +5,7 @@ import { Users } from 'lucide-vue-next'
 import type { SandboxNode } from '../../../../contract/sandbox'
 import { actionsFor, isHarsh, type NodeAction } from '../../composables/sandbox/actions'
 import type { MemberAction } from '../../composables/sandbox/membership'
-import { Badge, Button, DropdownMenu } from '../../ui'
+import { Badge, Button, CopyButton, DropdownMenu } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 
@@ -13,7 +13,7 @@ const props = defineProps<{ nodes: readonly SandboxNode[]; drawn: readonly Drawi
 const emit = defineEmits<{ act: [nodeId: string, action: NodeAction]; member: [nodeId: string, action: MemberAction] }>()
 const { t } = useI18n()
 /** What can be done to a process matters more than its numbers, where there is no room for both. */
-const MINOR = new Set(['pid', 'port', 'restarts'])
+const MINOR = new Set(['pid', 'port', 'folder', 'restarts'])
 const drawnOf = (id: string): DrawingNode | undefined => props.drawn.find((one) => one.id === id)
 </script>
 
@@ -21,7 +21,7 @@ const drawnOf = (id: string): DrawingNode | undefined => props.drawn.find((one) 
   <div class="scroll">
     <table>
       <caption class="visually-hidden">{{ t('lab.nodes.caption') }}</caption>
-      <thead><tr><th v-for="column of ['node', 'state', 'pid', 'port', 'restarts', 'actions']" :key="column" :class="{ minor: MINOR.has(column) }" scope="col">{{ t(`lab.nodes.${column}`) }}</th></tr></thead>
+      <thead><tr><th v-for="column of ['node', 'state', 'pid', 'port', 'folder', 'restarts', 'actions']" :key="column" :class="{ minor: MINOR.has(column) }" scope="col">{{ t(`lab.nodes.${column}`) }}</th></tr></thead>
       <tbody>
         <tr v-for="node of nodes" :key="node.nodeId">
           <th scope="row">
@@ -32,7 +32,8 @@ const drawnOf = (id: string): DrawingNode | undefined => props.drawn.find((one) 
           </th>
           <td :class="node.state" :title="node.reason">{{ t(`lab.states.${node.state}`) }}<small v-if="node.reason" class="reason" lang="en">{{ node.reason }}</small></td>
           <td class="mono minor">{{ node.pid ?? '–' }}</td>
-          <td class="mono minor" :title="`${node.address}:${node.port}`">{{ node.host === undefined ? node.port : `${node.host}:${node.port}` }}</td>
+          <td class="mono minor" :title="`${node.address}:${node.port}`">{{ node.host === undefined ? node.port : `${node.host}:${node.port}` }}<CopyButton bare :text="`${node.address}:${node.port}`" :label="t('member.copy', { what: `${node.address}:${node.port}` })" /></td>
+          <td class="minor"><CopyButton bare :text="node.directory" :label="t('member.copy', { what: node.directory })" /></td>
           <td class="minor">{{ node.restarts }}</td>
           <td>
             <span class="actions" role="group" :aria-label="t('sandbox.actions.label', { name: node.nodeId })">

@@ -23,7 +23,11 @@ const all = computed(() => operation.value?.steps.length ?? 0)
 const done = computed(() => operation.value?.steps.filter(({ step }) => step === 'done').length ?? 0)
 const titleOf = ({ kind, phase, steps: [first, second] }: Operation): string =>
   t(`operations.phases.${phase}`, { what: t(`operations.kinds.${kind}`, { name: first?.nodeId ?? '', old: second?.nodeId ?? '' }) })
-watch(() => props.state.operation, (now, before) => { if (now && isUnderWay(before) && (now.phase === 'done' || now.phase === 'cancelled')) toasts.show(titleOf(now)) })
+watch(() => props.state.operation, (now, before) => {
+  if (!now || isUnderWay(now) || !isUnderWay(before)) return
+  if (now.phase === 'failed') toasts.withdraw('operation')
+  else toasts.update('operation', titleOf(now))
+})
 </script>
 
 <template>

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { LOAD_DEFAULTS, type LoadSample } from '../../../../contract/load'
-import { assignmentOf, decidingGroup, doesSomething, faultTexts, groupsOf, linkFaultOf, loadCharts, loadDraftOf, loadSettingsOf, moved, NO_FAULT, partitionOf, wholeAssignment } from './model'
+import { LOAD_DEFAULTS } from '../../../../contract/load'
+import { assignmentOf, decidingGroup, doesSomething, faultTexts, groupsOf, linkFaultOf, loadDraftOf, loadSettingsOf, moved, NO_FAULT, partitionOf, wholeAssignment } from './model'
 
 const ids = ['n1', 'n2', 'n3', 'n4', 'n5']
 
@@ -35,19 +35,12 @@ describe('link faults', () => {
   })
   it('say in words what they do', () => {
     const fault = linkFaultOf({ ...draft, bothWays: false, latencyMs: 80, jitterMs: 10, lossPercent: 5 })
-    expect(faultTexts({ id: 'f', sinceMs: 0, fault }, (id) => id.toUpperCase())).toEqual([
-      { key: 'linkOne', parameters: { from: 'N1', to: 'N2' } }, { key: 'latencyJitter', parameters: { ms: 80, jitter: 10 } }, { key: 'loss', parameters: { percent: 5 } },
+    expect(faultTexts({ id: 'f', sinceMs: 0, fault })).toEqual([
+      { key: 'linkOne', parameters: { from: 'n1', to: 'n2' } }, { key: 'latencyJitter', parameters: { ms: 80, jitter: 10 } }, { key: 'loss', parameters: { percent: 5 } },
     ])
   })
 })
 
 describe('load', () => {
-  it('has no latency, rather than none of it, where nothing completed', () => {
-    const sample: LoadSample = { atMs: 1, intervalMs: 500, completed: 0, reads: 0, writes: 0, errors: 3, unknownOutcomes: 0, outvoted: 0, waited: 0, writesWaited: 0, writesFailed: 0, p50Ms: null, p90Ms: null, p99Ms: null, maxMs: null }
-    const charts = loadCharts([sample], { completed: 'c', p50: '50', p99: '99', errors: 'e', unknown: 'u' })
-    expect(charts.latency[0]?.points[0]?.y).toBeNaN()
-    expect(charts.throughput[0]?.points[0]?.y).toBe(0)
-    expect(charts.trouble[0]?.points[0]?.y).toBe(6)
-  })
   it('goes through its form unchanged', () => expect(loadSettingsOf(loadDraftOf(LOAD_DEFAULTS))).toEqual(LOAD_DEFAULTS))
 })

@@ -1,10 +1,6 @@
 /** Faults and load as the forms edit them, and as the contract takes them. Pure. */
 import type { FaultInForce, LinkFault, PartitionFault } from '../../../../contract/sandbox'
-import type { LoadSample, LoadSettings } from '../../../../contract/load'
-import type { ChartSeries } from '../../composables/charts/points'
-
-/** What a press on the drawing does. */
-export type Tool = 'aim' | 'cutOne' | 'cutBoth' | 'partition'
+import type { LoadSettings } from '../../../../contract/load'
 
 export interface LinkDraft {
   readonly from: string
@@ -75,37 +71,17 @@ export interface FaultText {
 }
 
 /** A fault in words: message keys with parameters, one per thing it does. */
-export function faultTexts({ fault }: FaultInForce, nameOf: (id: string) => string): readonly FaultText[] {
-  if (fault.kind === 'partition') return [{ key: 'partition', parameters: { groups: fault.groups.map((group) => group.map(nameOf).join(' ')).join('  ┆  ') } }]
-  if (fault.kind === 'lying') return [{ key: `lying.${fault.lie}`, parameters: { node: nameOf(fault.nodeId) } }]
-  if (fault.kind !== 'link') return [{ key: fault.kind, parameters: { node: nameOf(fault.nodeId) } }]
-  const ends = { from: nameOf(fault.from), to: nameOf(fault.to) }
+export function faultTexts({ fault }: FaultInForce): readonly FaultText[] {
+  if (fault.kind === 'partition') return [{ key: 'partition', parameters: { groups: fault.groups.map((group) => group.join(' ')).join('  ┆  ') } }]
+  if (fault.kind === 'lying') return [{ key: `lying.${fault.lie}`, parameters: { node: fault.nodeId } }]
+  if (fault.kind !== 'link') return [{ key: fault.kind, parameters: { node: fault.nodeId } }]
+  const ends = { from: fault.from, to: fault.to }
   const texts: FaultText[] = [{ key: fault.bothWays ? 'linkBoth' : 'linkOne', parameters: ends }]
   if (fault.cut) return [...texts, { key: 'cut', parameters: {} }]
   if (fault.latencyMs > 0 || fault.jitterMs > 0) texts.push({ key: fault.jitterMs > 0 ? 'latencyJitter' : 'latency', parameters: { ms: fault.latencyMs, jitter: fault.jitterMs } })
   if (fault.loss > 0) texts.push({ key: 'loss', parameters: { percent: Math.round(fault.loss * 1000) / 10 } })
   if (fault.bytesPerSecondMax !== null) texts.push({ key: 'bandwidth', parameters: { kilobytes: Math.round(fault.bytesPerSecondMax / 1000) } })
   return texts
-}
-
-const perSecond = (count: number, sample: LoadSample): number => (count * 1000) / Math.max(1, sample.intervalMs)
-
-export interface LoadCharts {
-  readonly throughput: readonly ChartSeries[]
-  readonly latency: readonly ChartSeries[]
-  readonly trouble: readonly ChartSeries[]
-}
-
-/** An interval in which nothing completed has a throughput of 0, measured, and no latency at all. */
-export function loadCharts(samples: readonly LoadSample[], labels: Readonly<Record<'completed' | 'p50' | 'p99' | 'errors' | 'unknown', string>>): LoadCharts {
-  const line = (id: string, label: string, colour: number, value: (sample: LoadSample) => number | null, dashed = false): ChartSeries => ({
-    id, label, colour, dashed, points: samples.map((sample) => ({ x: sample.atMs, y: value(sample) ?? Number.NaN })),
-  })
-  return {
-    throughput: [line('completed', labels.completed, 1, (sample) => perSecond(sample.completed, sample))],
-    latency: [line('p50', labels.p50, 3, (sample) => sample.p50Ms), line('p99', labels.p99, 4, (sample) => sample.p99Ms, true)],
-    trouble: [line('errors', labels.errors, 6, (sample) => perSecond(sample.errors, sample)), line('unknown', labels.unknown, 2, (sample) => perSecond(sample.unknownOutcomes, sample), true)],
-  }
 }
 
 export interface LoadDraft {

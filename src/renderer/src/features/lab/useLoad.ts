@@ -1,8 +1,10 @@
 /** The load generator of a cluster, live. */
-import { shallowRef } from 'vue'
+import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { LoadSettings, LoadState } from '../../../../contract/load'
+import { LOAD_DEFAULTS, type LoadSettings, type LoadState } from '../../../../contract/load'
 import { useConsole, useStream, useToasts } from '../../composables'
+
+export type Load = ReturnType<typeof useLoad>
 
 export function useLoad(clusterId: string) {
   const { t } = useI18n()
@@ -17,11 +19,13 @@ export function useLoad(clusterId: string) {
     busy.value = true
     const result = await call()
     busy.value = false
-    if (!result.ok) toasts.fail(title, result.error)
+    if (result.ok) toasts.withdraw(`${clusterId} load`)
+    else toasts.fail(title, result.error, `${clusterId} load`)
   }
   return {
     state, busy,
-    start: (settings: LoadSettings) => act(t('lab.load.failed.start'), () => client.call('load.start', { clusterId, settings })),
+    isRunning: computed(() => state.value?.running === true),
+    start: (settings = state.value?.settings ?? LOAD_DEFAULTS) => act(t('lab.load.failed.start'), () => client.call('load.start', { clusterId, settings })),
     adjust: (settings: LoadSettings) => act(t('lab.load.failed.adjust'), () => client.call('load.adjust', { clusterId, settings })),
     stop: () => act(t('lab.load.failed.stop'), () => client.call('load.stop', { clusterId })),
   }

@@ -4,7 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Settings } from '../../../../contract/system'
 import { useFormat, useSystem, useToasts } from '../../composables'
-import { AgeText, Field, LoadingState, NumberInput, Panel, Segmented, Select, Switch } from '../../ui'
+import { CopyButton, AgeText, Field, LoadingState, NumberInput, Panel, Segmented, Select, Switch } from '../../ui'
 
 const { t } = useI18n()
 const system = useSystem()
@@ -54,7 +54,7 @@ const status = computed(() => system.status)
       <dl v-else class="about">
         <dt>{{ t('settings.version') }}</dt><dd>Quorate {{ status.version }} · {{ t('settings.licence') }}</dd>
         <dt>{{ t('settings.transport') }}</dt><dd>{{ t(`settings.transports.${status.transport}`) }}</dd>
-        <dt>{{ t('settings.data') }}</dt><dd class="mono">{{ status.dataDirectory }}</dd>
+        <dt>{{ t('settings.data') }}</dt><dd class="mono">{{ status.dataDirectory }} <CopyButton bare :text="status.dataDirectory" :label="t('member.copy', { what: t('settings.data') })" /></dd>
         <dt>{{ t('settings.history') }}</dt><dd>{{ status.databaseBytes === null ? t('settings.noHistory') : format.bytes(status.databaseBytes) }}</dd>
         <dt>{{ t('settings.secretStore') }}</dt><dd>{{ t(`settings.secretStores.${status.secretStore}`) }}</dd>
         <dt>{{ t('settings.running') }}</dt><dd><AgeText :at-ms="status.startedAtMs" plain /></dd>

@@ -8,10 +8,11 @@ import type { NodeProcessState } from '../../../../contract/sandbox'
 import { useFormat } from '../../composables'
 import { glyphOf, kindText, ratesOf, roleKeyOf, rttText } from '../../composables/drawing/drawing'
 import { actionsFor, isHarsh, type NodeAction } from '../../composables/sandbox/actions'
-import { AgeText, Badge, Button, ClaimText, StaleBadge } from '../../ui'
+import { AgeText, Badge, Button, ClaimText, CopyButton, StaleBadge } from '../../ui'
 import FenceChip from '../../composables/fence/FenceChip.vue'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
-import { saidBy } from './model'
+import { extraName, saidBy } from './model'
+import ZoneField from './ZoneField.vue'
 
 const props = defineProps<{
   node: TopologyNode
@@ -26,7 +27,8 @@ const props = defineProps<{
   busy: boolean
 }>()
 const emit = defineEmits<{ act: [action: NodeAction]; selectLink: [from: string, to: string] }>()
-const { t, locale } = useI18n()
+const i18n = useI18n()
+const { t, locale } = i18n
 const format = useFormat()
 
 const glyph = computed(() => glyphOf(props.node, new Map(props.process ? [[props.node.id, props.process]] : [])))
@@ -41,8 +43,15 @@ const storage = computed(() => {
   const used = props.observation?.storage.usedBytes
   return used === undefined || isUnknown(used) ? null : format.value.bytes(used)
 })
-const extraText = (value: string | number | bigint | boolean): string => (typeof value === 'number' && !Number.isInteger(value) ? format.value.number(value, 2) : String(value))
-const extras = computed(() => Object.entries(props.observation?.extras ?? {}).map(([name, value]) => [name, extraText(value)] as const))
+function extraText(key: string, value: string | number | bigint | boolean): string {
+  if (typeof value !== 'number') return String(value)
+  return key.endsWith('Ms') ? format.value.milliseconds(value) : Number.isInteger(value) ? String(value) : format.value.number(value, 2)
+}
+const known = (key: string): string | null => (i18n.te(`member.extras.${key}`) ? t(`member.extras.${key}`) : null)
+const extras = computed(() => [
+  { name: t('member.id'), text: props.node.id, isId: true },
+  ...Object.entries(props.observation?.extras ?? {}).map(([key, value]) => ({ name: extraName(key, known), text: extraText(key, value), isId: typeof value === 'string' || /id$/i.test(key) })),
+])
 </script>
 
 <template>
@@ -51,7 +60,7 @@ const extras = computed(() => Object.entries(props.observation?.extras ?? {}).ma
       <svg width="52" height="52" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="glyph" :stale="node.stale" /></svg>
       <div>
         <p class="role">{{ t(`drawing.roles.${roleKeyOf(node, glyph)}`) }} <Badge v-if="node.half || !node.voter" outline>{{ t(node.half ? `drawing.halves.${node.half}` : 'drawing.nonVoter') }}</Badge></p>
-        <p class="mono faint"><template v-if="host !== null">{{ host }} · </template>{{ node.endpoint }}</p>
+        <p class="mono faint"><template v-if="host !== null">{{ host }} · </template>{{ node.endpoint }} <CopyButton bare :text="node.endpoint" :label="t('member.copy', { what: t('topology.columns.endpoint') })" /></p>
         <p v-if="observation" class="faint">
           {{ t(`topology.paths.${observation.source.path}`) }} ·
           <StaleBadge v-if="node.stale" :at-ms="observation.atMs" :now-ms="viewMs" /><AgeText v-else :at-ms="observation.atMs" :now-ms="viewMs" />
@@ -84,13 +93,16 @@ const extras = computed(() => Object.entries(props.observation?.extras ?? {}).ma
         </li>
       </ul>
     </section>
+    <ZoneField v-if="observation && node.expected && viewMs === null" :key="node.id" :cluster-id="observation.clusterId" :node-id="node.id" :zone="node.domain ?? ''" />
     <section v-if="observation">
       <h3>{{ t('topology.more') }}</h3>
       <dl>
         <dt>{{ t('topology.said.rtt') }}</dt><dd>{{ isUnknown(observation.rttMs) ? '–' : format.milliseconds(observation.rttMs) }}</dd>
         <dt>{{ t('topology.said.version') }}</dt><dd>{{ isUnknown(observation.version) ? '–' : observation.version }}</dd>
         <dt>{{ t('topology.said.storage') }}</dt><dd>{{ storage ?? '–' }}</dd>
-        <template v-for="[name, value] of extras" :key="name"><dt class="mono">{{ name }}</dt><dd class="mono">{{ value }}</dd></template>
+        <template v-for="{ name, text, isId } of extras" :key="name">
+          <dt>{{ name }}</dt><dd :class="{ mono: isId }">{{ text }}<CopyButton v-if="isId" bare :text="text" :label="t('member.copy', { what: name })" /></dd>
+        </template>
       </dl>
       <p v-for="alarm of observation.alarms" :key="`${alarm.code} ${alarm.about ?? ''}`" class="reason"><b>{{ alarm.code }}</b> {{ alarm.text }}</p>
     </section>

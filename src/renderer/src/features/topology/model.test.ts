@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { unknown, type GroupObservation, type NodeObservation, type Position } from '../../../../core/observation'
 import type { ClusterDerivation } from '../../../../core/observe/types'
-import { reignOf, saidBy } from './model'
+import { extraName, reignOf, saidBy } from './model'
 
 const none = unknown('not-reported')
 const at = (value: bigint): Position => ({ unit: 'entries', lineage: 'a', value })
@@ -31,4 +31,9 @@ it('takes a new epoch and a new leader for an election, and no leader for none',
   expect(reignOf(derivation('n1', 3n))).not.toBe(reignOf(derivation('n1', 4n)))
   expect(reignOf(derivation('n1', 3n))).not.toBe(reignOf(derivation('n2', 3n)))
   expect(reignOf(derivation(null, 3n))).toBeNull()
+})
+
+it('shows no raw key of an engine', () => {
+  const named = (key: string): string => extraName(key, (each) => (each === 'stateTerm' ? 'Term' : null))
+  expect(['raftStateTerm', 'walSyncCount', 'framesRefused.malformed'].map(named)).toEqual(['Term', 'Wal sync count', 'Frames refused: malformed'])
 })

@@ -9,6 +9,19 @@ export function reignOf(derivation: ClusterDerivation): string | null {
   return `${derivation.leader.value}@${derivation.fence.value.value}`
 }
 
+const BY_NAME = new Intl.Collator('en', { numeric: true })
+
+/**
+ * Names a further figure of a member in words. `known` gives the words for a key, or null. An engine may put its own name before a known key, and a
+ * reason behind a dot. Any other key is taken apart into its words.
+ */
+export function extraName(key: string, known: (key: string) => string | null): string {
+  const [name = '', ...reason] = key.split('.')
+  const apart = name.replace(/(?<=[a-z\d])(?=[A-Z])|[_-]/g, ' ').toLowerCase()
+  const words = known(name) ?? known(name.replace(/^[a-z]+([A-Z])/, (_all, first: string) => first.toLowerCase())) ?? apart.charAt(0).toUpperCase() + apart.slice(1)
+  return [words, ...reason].join(': ')
+}
+
 export interface SaidLine {
   readonly key: string
   readonly value: Measured<string>
@@ -23,7 +36,7 @@ export function saidBy(observation: NodeObservation, nameOf: (id: string) => str
       { key: 'role', value: told(group.role, String) },
       { key: 'epoch', value: told(group.fence, fenceText) },
       { key: 'leader', value: told(group.leaderId, (id) => (id === null ? '∅' : nameOf(id))) },
-      { key: 'members', value: told(group.members, (members) => members.map((member) => member.name || member.id).join(', ')) },
+      { key: 'members', value: told(group.members, (members) => members.map((member) => member.name || member.id).sort(BY_NAME.compare).join(', ')) },
       { key: 'first', value: told(group.log.firstAvailable, (position) => String(position.value)) },
       { key: 'applied', value: told(group.log.applied, (position) => String(position.value)) },
       { key: 'committed', value: told(group.log.committed, (position) => String(position.value)) },

@@ -83,8 +83,8 @@ async function start(): Promise<void> {
     if (!isStillHere) toasts.fail(failedTitle.value, result.error)
     return
   }
-  toasts.show(t('welcome.started', { name: result.value.name }))
   if (isStillHere) await router.push({ name: 'topology', params: { clusterId: result.value.id } })
+  else toasts.show(t('welcome.started', { name: result.value.name }))
 }
 const failedTitle = computed(() => t(isThere.value ? 'hosts.form.failed' : 'welcome.failed'))
 const startText = computed(() => {

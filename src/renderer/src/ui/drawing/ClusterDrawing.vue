@@ -41,6 +41,8 @@ const emit = defineEmits<{
 }>()
 
 const RADIUS = 24
+/** A region also holds the words below its members. */
+const REGION_DOWN_PX = 10
 /** Drawn smaller than this, texts on links cannot be read and only write over each other; zooming in brings them back. */
 const TEXT_SCALE_MIN = 0.85
 const root = useTemplateRef<SVGSVGElement>('root')
@@ -63,6 +65,8 @@ const followLines = computed(() => props.follows.flatMap(({ from, to }) => {
   const trim = (start: Point, end: Point): Point => { const length = Math.max(1, Math.hypot(end.x - start.x, end.y - start.y)); return { x: start.x + ((end.x - start.x) * (RADIUS + 10)) / length, y: start.y + ((end.y - start.y) * (RADIUS + 10)) / length } }
   return [{ key: `${from}>${to}`, start: trim(a, b), end: trim(b, a) }]
 }))
+const lookedAt = ref<string | null>(null)
+const isLost = (domain: string): boolean => props.nodes.every((node) => node.domain !== domain || node.glyph === 'down')
 const readable = computed(() => view.scale.value >= TEXT_SCALE_MIN)
 const focusable = computed(() => (props.selectedNode !== null && layout.value.points.has(props.selectedNode) ? props.selectedNode : props.nodes[0]?.id))
 const pulseAt = computed(() => (props.pulse ? layout.value.points.get(props.pulse.nodeId) : undefined))
@@ -116,13 +120,14 @@ defineExpose({ zoomBy: (factor: number) => view.zoomBy(factor, { x: room.value.w
     @wheel="view.onWheel" @pointerdown="onPointerDown" @pointermove="onPointerMove" @pointerup="onPointerUp" @click="onBackground" @contextmenu.capture="emit('backgroundMenu')"
   >
     <g :transform="view.transform.value">
-      <g v-for="region of layout.regions" :key="region.domain" class="region">
-        <polygon :points="region.outline.map((point) => `${point.x},${point.y}`).join(' ')" />
+      <g v-for="region of layout.regions" :key="region.domain" class="region" :class="{ lost: isLost(region.domain) }">
+        <!-- Twice around: a polygon of one corner is not drawn. -->
+        <polygon :points="region.outline.concat(region.outline).map((point) => `${point.x},${point.y + REGION_DOWN_PX}`).join(' ')" />
         <text :x="region.label.x" :y="region.label.y" text-anchor="middle" dominant-baseline="middle">{{ region.domain }}</text>
       </g>
       <line v-for="one of followLines" :key="one.key" class="follows" :x1="one.start.x" :y1="one.start.y" :x2="one.end.x" :y2="one.end.y" />
       <DrawingLinks
-        :links="links" :points="layout.points" :centre="{ x: layout.width / 2, y: layout.height / 2 }" :node-radius="RADIUS" :show-rtt="showRtt && readable" :show-rates="showRates && readable" :selected="selectedLink"
+        :links="links" :nodes="nodes" :looked-at="lookedAt ?? selectedNode" :points="layout.points" :centre="{ x: layout.width / 2, y: layout.height / 2 }" :node-radius="RADIUS" :show-rtt="showRtt && readable" :show-rates="showRates && readable" :selected="selectedLink"
         @select="(from, to) => emit('selectLink', from, to)" @menu="(from, to) => emit('linkMenu', from, to)"
       />
       <DrawingMessages :messages="messages" :points="layout.points" :node-radius="RADIUS" />
@@ -131,14 +136,14 @@ defineExpose({ zoomBy: (factor: number) => view.zoomBy(factor, { x: room.value.w
         v-for="{ node, point } of placed" :key="node.id" class="node" :data-node="node.id" :transform="`translate(${point.x} ${point.y})`"
         role="button" :tabindex="node.id === focusable ? 0 : -1" :aria-label="node.description" :aria-pressed="node.id === selectedNode"
         @click.stop="view.dragging.value || emit('select', node.id)" @keydown="onKey($event, node.id)"
-        @contextmenu="emit('menu', node.id)"
+        @contextmenu="emit('menu', node.id)" @pointerenter="lookedAt = node.id" @pointerleave="lookedAt = null" @focus="lookedAt = node.id" @blur="lookedAt = null"
       >
         <g aria-hidden="true">
         <circle class="halo" :r="RADIUS + 9" />
         <GlyphShape :glyph="node.glyph" :radius="RADIUS" :stale="node.stale" :selected="node.id === selectedNode" />
         <!-- The spaces part the words for whoever compares what is seen with what is read out. -->
         <text class="name" text-anchor="middle" :y="RADIUS + 20">{{ node.name }}</text>{{ ' ' }}
-        <text class="role" text-anchor="middle" :y="RADIUS + 35">{{ node.roleText }}</text>{{ ' ' }}
+        <text class="role" :class="{ down: node.glyph === 'down' }" text-anchor="middle" :y="RADIUS + 35">{{ node.roleText }}</text>{{ ' ' }}
         <g v-if="node.epochText" class="epoch" :transform="`translate(${RADIUS * 0.72} ${-RADIUS - 3})`" :style="{ '--hue': node.epoch === null ? 'var(--text-3)' : epochColour(node.epoch) }">
           <rect x="-4" y="-9" :width="node.epochText.length * 7.2 + 10" height="18" rx="4" />
           <text x="1" y="4">{{ node.epochText }}</text>
@@ -156,6 +161,8 @@ defineExpose({ zoomBy: (factor: number) => view.zoomBy(factor, { x: room.value.w
 .cutting { cursor: crosshair; }
 .region polygon { fill: var(--surface-0); stroke: var(--surface-0); stroke-width: 120; stroke-linejoin: round; stroke-linecap: round; opacity: 0.75; }
 .region text { font-size: 12px; font-weight: var(--weight-medium); fill: var(--text-3); }
+.region.lost polygon { fill: var(--state-lost-soft); stroke: var(--state-lost-soft); }
+.region.lost text, .role.down { fill: var(--state-lost); }
 .node { cursor: pointer; outline: none; }
 .halo { fill: transparent; stroke: none; }
 .node:hover .halo { fill: color-mix(in srgb, var(--text-3) 12%, transparent); }

@@ -1,11 +1,15 @@
 <script setup lang="ts">
 /** Links as directed halves: the half next to a member is what that member can send, so a one-way fault is a half-line. */
-import { computed } from 'vue'
+import { computed, ref } from 'vue'
 import { halfLine, type Point } from './layout'
-import type { DrawingLink } from './glyphs'
+import type { DrawingLink, DrawingNode, Glyph } from './glyphs'
+import { LINE_PX, placeTexts } from './labels'
 
 const props = defineProps<{
   links: readonly DrawingLink[]
+  nodes: readonly DrawingNode[]
+  /** The member under the pointer or in focus: its round trips are shown in place of the leader's. */
+  lookedAt: string | null
   points: ReadonlyMap<string, Point>
   /** Texts stand on the side away from it. */
   centre: Point
@@ -16,66 +20,64 @@ const props = defineProps<{
 }>()
 const emit = defineEmits<{ select: [from: string, to: string]; menu: [from: string, to: string] }>()
 
-const SECOND_LINE_ASIDE = 9
-const LABEL_ROOM_PX = 62
-/** Marks of both halves stand apart. */
-const BREAK_BACK_PX = 10
-/** A slanting half shorter than this has its text under the badge of its member. */
-const LABEL_LENGTH_MIN_PX = 66
-interface Half extends DrawingLink {
-  readonly key: string
-  readonly x1: number
-  readonly y1: number
-  readonly x2: number
-  readonly y2: number
-  readonly breakAt: Point
-  readonly label: Point
-  readonly anchor: 'start' | 'middle' | 'end'
-  readonly lines: readonly string[]
-}
+const FOLLOWERS_WEIGHT_PX = 1.2
+/** A round trip belongs to the whole link; messages belong to the half of their sender. */
+const SHARES = { link: [1, 0.75, 1.25, 0.5, 1.5], half: [0.6, 0.8, 0.4, 1] } as const
+const hovered = ref<string | null>(null)
+const idsOf = (...glyphs: Glyph[]): ReadonlySet<string> => new Set(props.nodes.filter(({ glyph }) => glyphs.includes(glyph)).map(({ id }) => id))
 
-const halves = computed<readonly Half[]>(() =>
-  props.links.flatMap((link) => {
+const halves = computed(() => {
+  const [leaders, gone] = [idsOf('leader', 'primary'), idsOf('down', 'stopped', 'paused')]
+  return props.links.flatMap((link) => {
     const [from, to] = [props.points.get(link.from), props.points.get(link.to)]
     if (!from || !to) return []
-    const half = halfLine(from, to, props.nodeRadius + 6, props.centre)
-    // A level half too short for its text would write over its neighbour.
-    const [dx, dy] = [half.end.x - half.start.x, half.end.y - half.start.y]
-    const hasRoom = half.anchor === 'middle' ? Math.abs(dx) > LABEL_ROOM_PX : Math.hypot(dx, dy) > LABEL_LENGTH_MIN_PX
-    const lines = !hasRoom ? [] : [props.showRtt ? link.rttText : null, props.showRates ? link.rateText : null].filter((text) => text !== null)
-    // A second line of text leans further into a slanting link; it stands further off.
-    const aside = Math.max(0, lines.length - 1) * SECOND_LINE_ASIDE
-    const label = { x: half.label.x + half.normal.x * aside, y: half.label.y + half.normal.y * aside }
-    const back = BREAK_BACK_PX / Math.max(BREAK_BACK_PX, Math.hypot(dx, dy))
-    const breakAt = { x: half.end.x - dx * back, y: half.end.y - dy * back }
-    return [{ ...link, breakAt, key: `${link.from}>${link.to}`, x1: half.start.x, y1: half.start.y, x2: half.end.x, y2: half.end.y, label, anchor: half.anchor, lines }]
-  }),
-)
-const isSelected = (half: Half): boolean => props.selected?.from === half.from && props.selected.to === half.to
+    const { start, end } = halfLine(from, to, props.nodeRadius + 6, props.centre)
+    const isLed = leaders.has(link.from) || leaders.has(link.to)
+    return [{
+      link, from, to, isLed, key: `${link.from}>${link.to}`, ends: { x1: start.x, y1: start.y, x2: end.x, y2: end.y },
+      // The member is the news, not its links.
+      state: gone.has(link.from) || gone.has(link.to) ? 'gone' : link.state,
+      weight: isLed || link.faulted ? Math.round(link.weight) : FOLLOWERS_WEIGHT_PX,
+      isSelected: props.selected?.from === link.from && props.selected.to === link.to,
+      isTold: props.lookedAt === null ? leaders.has(link.from) : link.from === props.lookedAt,
+    }]
+    // Cuts are drawn last, so that no line covers their marks.
+  }).sort((one, other) => Number(one.state === 'down') - Number(other.state === 'down'))
+})
+const texts = computed(() => {
+  const wanted = halves.value.flatMap(({ link, key, from, to, state, isSelected, isTold }) => {
+    const rank = key === hovered.value || isSelected ? 2 : Number(isTold)
+    const lines = [props.showRtt && rank > 0 && state === 'up' ? link.rttText : null, props.showRates ? link.rateText : null].filter((text) => text !== null)
+    return lines.length === 0 || state === 'gone' ? [] : [{ key, from, to, lines, rank, shares: props.showRates ? SHARES.half : SHARES.link }]
+  })
+  return placeTexts(wanted.sort((one, other) => other.rank - one.rank), [...props.points.values()], props.nodeRadius + 6, props.centre)
+})
 </script>
 
 <template>
   <g class="links">
     <g
-      v-for="half of halves" :key="half.key" class="half" :class="[half.state, { faulted: half.faulted, selected: isSelected(half) }]"
-      :data-link="half.key" @click.stop="emit('select', half.from, half.to)" @contextmenu="emit('menu', half.from, half.to)"
+      v-for="{ link, key, from, to, ends, state, weight, isLed, isSelected } of halves" :key="key" class="half" :class="[state, { led: isLed, faulted: link.faulted, selected: isSelected }]"
+      :data-link="key" @click.stop="emit('select', link.from, link.to)" @contextmenu="emit('menu', link.from, link.to)" @pointerenter="hovered = key" @pointerleave="hovered = null"
     >
-      <title>{{ half.description }}</title>
-      <line class="reach" :x1="half.x1" :y1="half.y1" :x2="half.x2" :y2="half.y2" />
-      <line class="wire" :x1="half.x1" :y1="half.y1" :x2="half.x2" :y2="half.y2" :stroke-width="half.weight" />
-      <g v-if="half.state === 'down'" class="break" :transform="`translate(${half.breakAt.x} ${half.breakAt.y})`">
+      <title v-if="key === hovered">{{ link.description }}</title>
+      <line class="reach" v-bind="ends" />
+      <line class="wire" v-bind="ends" :stroke-width="weight" />
+      <g v-if="state === 'down'" class="break" :transform="`translate(${(from.x + to.x) / 2} ${(from.y + to.y) / 2})`">
         <circle r="8" /><path d="M-3.5 -3.5L3.5 3.5M-3.5 3.5L3.5 -3.5" />
       </g>
-      <text v-if="half.lines.length" class="label" :text-anchor="half.anchor" :x="half.label.x" :y="half.label.y">
-        <tspan v-for="(line, index) of half.lines" :key="index" :x="half.label.x" :dy="index === 0 ? (half.anchor === 'middle' ? 0 : 4) : 13">{{ line }}</tspan>
-      </text>
     </g>
+    <text v-for="text of texts" :key="text.key" class="label" :data-label="text.key" text-anchor="middle" :y="text.top - 3">
+      <tspan v-for="(line, index) of text.lines" :key="index" :x="text.left + text.width / 2" :dy="LINE_PX">{{ line }}</tspan>
+    </text>
   </g>
 </template>
 
 <style scoped>
 .reach { stroke: transparent; stroke-width: 16; pointer-events: stroke; }
-.wire { stroke: var(--text-3); stroke-linecap: butt; pointer-events: none; }
+.wire { stroke: var(--line-control); stroke-linecap: butt; pointer-events: none; }
+.led .wire { stroke: var(--text-3); }
+.gone .wire { stroke: var(--line-strong); stroke-dasharray: 2 6; stroke-width: 1; }
 .half { cursor: pointer; }
 .half:hover .wire { stroke: var(--text-1); }
 .unknown .wire { stroke: var(--state-unknown); stroke-dasharray: 1 5; }

@@ -24,6 +24,10 @@ const mark = computed(() => glyphMark(props.glyph, props.radius))
 .question { fill: var(--text-3); font-weight: var(--weight-strong); }
 .glyph-leader .body, .glyph-primary .body { fill: var(--accent); stroke: var(--accent-strong); }
 .glyph-leader .mark, .glyph-primary .mark { fill: var(--on-accent); stroke: var(--on-accent); stroke-width: 1.4; }
+.glyph-deposed .body { stroke-dasharray: 5 3; }
+.glyph-deposed .mark { stroke-width: 1.6; }
+.glyph-stopped .body { fill: var(--state-unknown-soft); stroke: var(--state-unknown); }
+.glyph-stopped .mark { fill: var(--state-unknown); stroke: var(--state-unknown); }
 .glyph-candidate .body { stroke: var(--state-risk); fill: var(--state-risk-soft); }
 .glyph-candidate .mark { stroke: var(--state-risk); }
 .glyph-learner .body, .glyph-observer .body, .glyph-witness .body { stroke-dasharray: 6 3; }

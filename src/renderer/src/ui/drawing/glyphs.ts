@@ -1,7 +1,7 @@
 /** What a member looks like. Told apart by shape first; colour only repeats it. */
 import { EPOCH_HUES, epochColour } from '../epoch'
 
-export type Glyph = 'leader' | 'follower' | 'candidate' | 'learner' | 'observer' | 'witness' | 'primary' | 'standby' | 'replica' | 'down' | 'paused' | 'unknown'
+export type Glyph = 'leader' | 'deposed' | 'follower' | 'candidate' | 'learner' | 'observer' | 'witness' | 'primary' | 'standby' | 'replica' | 'down' | 'paused' | 'stopped' | 'unknown'
 
 export interface DrawingNode {
   readonly id: string
@@ -68,7 +68,8 @@ const polygon = (corners: number, radius: number, turn: number): string =>
 
 /** Corners of the shape around 0,0; null where it is a circle. */
 export function glyphCorners(glyph: Glyph, radius: number): string | null {
-  if (glyph === 'leader') return polygon(6, radius * 1.14, -Math.PI / 2)
+  if (glyph === 'leader' || glyph === 'deposed') return polygon(6, radius * 1.14, -Math.PI / 2)
+  if (glyph === 'stopped') return polygon(4, radius * 1.1, -Math.PI / 4)
   if (glyph === 'candidate') return polygon(4, radius * 1.22, -Math.PI / 2)
   if (glyph === 'primary' || glyph === 'standby' || glyph === 'replica') return polygon(4, radius * 1.22, -Math.PI / 4)
   return null
@@ -78,6 +79,8 @@ export function glyphCorners(glyph: Glyph, radius: number): string | null {
 export function glyphMark(glyph: Glyph, radius: number): string | null {
   const r = radius * 0.36
   if (glyph === 'down') return `M${-r} ${-r}L${r} ${r}M${-r} ${r}L${r} ${-r}`
+  if (glyph === 'stopped') return `M${-r / 2} ${-r / 2}h${r}v${r}h${-r}Z`
+  if (glyph === 'deposed') return `${glyphMark('leader', radius)}M${-r * 1.7} ${r * 1.5}L${r * 1.7} ${-r * 1.5}`
   if (glyph === 'paused') return `M${-r * 0.6} ${-r}V${r}M${r * 0.6} ${-r}V${r}`
   if (glyph === 'leader' || glyph === 'primary') return `M${-r * 1.1} ${r * 0.75}V${-r * 0.55}L${-r * 0.5} ${r * 0.05}L0 ${-r}L${r * 0.5} ${r * 0.05}L${r * 1.1} ${-r * 0.55}V${r * 0.75}Z`
   if (glyph === 'candidate') return `M0 ${r}V${-r}M${-r * 0.7} ${-r * 0.3}L0 ${-r}L${r * 0.7} ${-r * 0.3}`

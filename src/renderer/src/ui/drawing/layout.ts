@@ -245,7 +245,7 @@ const LABEL_AT_SHARE = 0.58
 const LABEL_ASIDE = { beside: 8, above: 9, below: 17 } as const
 
 /** The stretch of a link that belongs to its sender: from the sender's edge to just short of the middle. Text goes on the side away from `centre`. */
-export function halfLine(from: Point, to: Point, nodeRadius: number, centre: Point): HalfLine {
+export function halfLine(from: Point, to: Point, nodeRadius: number, centre: Point, labelAtShare = LABEL_AT_SHARE): HalfLine {
   const length = Math.max(1, Math.hypot(to.x - from.x, to.y - from.y))
   const unit = { x: (to.x - from.x) / length, y: (to.y - from.y) / length }
   const outward = -unit.y * ((from.x + to.x) / 2 - centre.x) + unit.x * ((from.y + to.y) / 2 - centre.y) >= 0 ? 1 : -1
@@ -254,7 +254,7 @@ export function halfLine(from: Point, to: Point, nodeRadius: number, centre: Poi
   const reach = Math.max(nodeRadius, length / 2 - 3)
   const anchor = normal.x > 0.4 ? 'start' : normal.x < -0.4 ? 'end' : 'middle'
   const aside = anchor !== 'middle' ? LABEL_ASIDE.beside : normal.y < 0 ? LABEL_ASIDE.above : LABEL_ASIDE.below
-  return { start: at(nodeRadius), end: at(reach), label: at(nodeRadius + (reach - nodeRadius) * LABEL_AT_SHARE, aside), anchor, normal }
+  return { start: at(nodeRadius), end: at(reach), label: at(nodeRadius + (reach - nodeRadius) * labelAtShare, aside), anchor, normal }
 }
 
 const round = (value: number): number => Math.round(value * 10) / 10

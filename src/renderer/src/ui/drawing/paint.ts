@@ -140,7 +140,7 @@ function centreOf(ids: readonly string[], points: ReadonlyMap<string, Point>): P
 }
 
 function trace(context: CanvasRenderingContext2D, glyph: Glyph, { x, y }: Point): void {
-  if (glyph === 'leader') {
+  if (glyph === 'leader' || glyph === 'deposed') {
     const [r, side] = [DOT * 1.3, DOT * 1.3 * 0.866]
     context.moveTo(x, y - r)
     context.lineTo(x + side, y - r / 2)
@@ -156,7 +156,7 @@ function trace(context: CanvasRenderingContext2D, glyph: Glyph, { x, y }: Point)
     context.lineTo(x, y + r)
     context.lineTo(x - r, y)
     context.closePath()
-  } else if (glyph === 'primary' || glyph === 'standby' || glyph === 'replica') context.rect(x - DOT * 0.8, y - DOT * 0.8, DOT * 1.6, DOT * 1.6)
+  } else if (glyph === 'primary' || glyph === 'standby' || glyph === 'replica' || glyph === 'stopped') context.rect(x - DOT * 0.8, y - DOT * 0.8, DOT * 1.6, DOT * 1.6)
   else {
     context.moveTo(x + DOT, y)
     context.arc(x, y, DOT, 0, Math.PI * 2)
@@ -209,7 +209,7 @@ function coloursOf(node: DrawingNode, palette: Palette): readonly [fill: string,
   if (node.glyph === 'leader' || node.glyph === 'primary') return [palette.leader, palette.leader]
   if (node.glyph === 'down') return [palette.ground, palette.lost]
   if (node.glyph === 'candidate') return [palette.shape, palette.risk]
-  if (node.glyph === 'unknown' || node.glyph === 'paused' || node.stale) return [palette.ground, palette.unknown]
+  if (['unknown', 'paused', 'stopped', 'deposed'].includes(node.glyph) || node.stale) return [palette.ground, palette.unknown]
   return [palette.shape, node.epoch === null ? palette.line : (palette.epochs[epochVariable(node.epoch)] ?? palette.line)]
 }
 

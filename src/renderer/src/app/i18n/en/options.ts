@@ -35,7 +35,7 @@ export default {
       held: 'Changes only while the cluster is stopped, for all members together.', plan: 'What will happen', same: 'Choose other values to see what would happen.', from: '{from} → {to}',
       stopped: 'Nothing is restarted. The values hold from the next start.', rolling: 'Members are restarted one at a time, the next only once the one before has caught up:',
       leads: 'hands leadership on first; writes pause for a moment', later: 'Down now, with the new values once started: {names}.',
-      meanwhile: 'while a member restarts', failed: 'The options were not changed', begun: 'The options are being changed', remembered: 'The options were changed',
+      meanwhile: 'while a member restarts', failed: 'The options were not changed', begun: 'The new options were accepted', remembered: 'The options were changed',
     },
   },
   operations: {

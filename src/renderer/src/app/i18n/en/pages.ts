@@ -7,7 +7,7 @@ export default {
   drawing: {
     roles: {
       leader: 'Leader', follower: 'Follower', candidate: 'Candidate', learner: 'Learner', observer: 'Observer', witness: 'Witness', primary: 'Primary', standby: 'Standby',
-      replica: 'Replica', down: 'Down', damaged: 'Damaged', refilling: 'Refilling', paused: 'Paused', unknown: 'Unknown',
+      replica: 'Replica', deposed: 'Deposed', stopped: 'Stopped', killed: 'Killed', down: 'Down', damaged: 'Damaged', refilling: 'Refilling', paused: 'Paused', unknown: 'Unknown',
     },
     nonVoter: 'does not vote', halves: { outgoing: 'votes among the old members only', incoming: 'votes among the new members only' }, stale: 'stale', faulted: 'a fault is in force',
     epochs: { 'raft-term': 'Term {value}', ballot: 'Ballot {value}', view: 'View {value}', 'pg-timeline': 'Timeline {value}', 'redis-epoch': 'Epoch {value}', 'zab-epoch': 'Epoch {value}', 'leader-epoch': 'Leader epoch {value}' },
@@ -58,7 +58,7 @@ export default {
     },
     matrix: {
       heading: 'Disagreement matrix', note: 'Each row is the word of one member', who: 'Says', caption: 'What each member says.', noLeader: 'nobody', agree: 'All members that answer say the same.', alone: 'Fewer than two members answer: there is nothing to compare.', differing: 'Differing: {where}.',
-      view: '{value} say {members}', verdicts: { differs: 'differs', behind: 'behind' },
+      view: '{members} says {value} | {members} say {value}', verdicts: { differs: 'differs', behind: 'behind' },
       columns: { leader: 'Leader', fence: 'Epoch', members: 'Members', last: 'Last', committed: 'Committed', applied: 'Applied', age: 'Heard' },
     },
     positions: {
@@ -117,17 +117,17 @@ export default {
   },
   lab: {
     notSandbox: 'The laboratory is for clusters that Quorate runs', notSandboxHint: 'Faults are never injected into attached clusters. Start a local cluster to break one safely.', unavailable: 'The cluster cannot be reached',
-    past: 'The past is shown. Faults act on the present only.', toLive: 'Back to live', startFirst: 'Start the cluster first.', drawing: 'Drawing', tool: 'Tool',
-    tools: { aim: 'Choose', cutOne: 'Cut one way', cutBoth: 'Cut', partition: 'Partition' },
-    toolHints: { aim: 'Press a link to set it up in the form.', cutOne: 'Press the half of a link that shall fall silent.', cutBoth: 'Press a link to cut it in both directions.', partition: 'Draw a line: members on its two sides stop hearing each other.' },
+    past: 'The past is shown. Faults act on the present only.', startFirst: 'Start the cluster first.', drawing: 'Drawing', tool: 'Tool',
+    tools: { aim: 'Choose', kill: 'Kill', pause: 'Pause', slow: 'Slow', cutOne: 'Cut one way', cutBoth: 'Cut', partition: 'Partition' },
+    toolHints: { aim: 'Press a link to set up a fault on it.', kill: 'Press a member to kill it.', pause: 'Press a member to pause or resume it.', slow: 'Press a link, or its two members: 200 ms more.', cutOne: 'Press the half of a link that shall fall silent.', cutBoth: 'Press a link, or its two members.', partition: 'Draw a line: members on its two sides stop hearing each other.' },
     phases: { stopped: 'Stopped', starting: 'Starting', running: 'Running', stopping: 'Stopping' },
     states: { starting: 'starting', running: 'running', paused: 'paused', stopped: 'stopped', killed: 'killed', failed: 'failed', damaged: 'damaged', unknown: 'unknown' },
-    nodes: { lies: 'lies', heading: 'Processes', caption: 'Processes of the cluster', node: 'Node', state: 'State', pid: 'PID', port: 'Port', restarts: 'Restarts', actions: 'Actions' },
+    nodes: { lies: 'lies', heading: 'Processes', caption: 'Processes of the cluster', node: 'Node', state: 'State', pid: 'PID', port: 'Port', folder: 'Folder', restarts: 'Restarts', actions: 'Actions' },
     life: {
       label: 'The cluster', outdated: '{names}: started by an older version of Quorate. Upgrading restarts them one at a time, the leader last.', upgrade: 'Upgrade', upgradeFailed: 'The members were not upgraded', start: 'Start the cluster', stop: 'Stop the cluster', delete: 'Delete…', deleteConfirm: 'Delete', deleteTitle: 'Delete {name}', deleteText: 'Its processes are stopped; its data and its history are removed for good.', deleted: '{name} was deleted',
     },
     faults: {
-      heading: 'Faults in force', none: 'None. The cluster runs undisturbed.', past: 'Listed for the present only. Events tell which faults were in force then.', healAll: 'Heal all', undo: 'Undo', undoOf: 'Undo: {what}', partition: 'Partition: {groups}', paused: '{node} is paused', killed: '{node} was killed', stopped: '{node} was stopped',
+      healAll: 'Heal all', undo: 'Undo', undoOf: 'Undo: {what}', partition: 'Partition: {groups}', paused: '{node} is paused', killed: '{node} was killed', stopped: '{node} was stopped',
       lying: { equivocate: '{node} equivocates', forge: '{node} forges', silent: '{node} stays silent' },
       linkOne: '{from} to {to}', linkBoth: '{from} and {to}', cut: 'cut', latency: '{ms} ms slower', latencyJitter: '{ms} ± {jitter} ms slower', loss: '{percent} % lost', bandwidth: 'at most {kilobytes} kB/s',
     },
@@ -135,7 +135,7 @@ export default {
       heading: 'Fault on a link', from: 'From', to: 'To', bothWays: 'Both directions', latency: 'Latency', jitter: 'Jitter', loss: 'Loss', bandwidth: 'Bandwidth', unlimited: 'no limit', apply: 'Apply', cut: 'Cut', same: 'Choose two different members.',
     },
     lies: {
-      proven: 'Proved to have lied.', trust: 'Trust {name} again', heading: 'Liars', note: 'What each member does to the others', of: 'Behaviour of {name}',
+      proven: 'Proved to have lied.', trust: 'Trust {name} again', heading: 'Liars', of: 'Behaviour of {name}',
       behaviours: { honest: 'Honest', equivocate: 'Equivocates', forge: 'Forges', silent: 'Silent' },
       hints: {
         honest: 'Follows the protocol.', equivocate: 'Tells different members different things, each properly signed.', forge: 'Speaks in the name of others and alters what they said; answers clients wrongly.',
@@ -167,7 +167,7 @@ export default {
         learner: 'It receives the log and does not vote until it is made a voter.',
         witness: 'It votes and acknowledges, keeps no data and never leads. Witnesses are at most half of the voters. It cannot become a member with data.',
       },
-      done: { addWitness: '{name} joins as a witness', add: '{name} joins as a learner', remove: '{name} was removed', promote: '{name} is a voter', replace: '{name} joins and catches up', refill: '{name} is filled from the others', transfer: 'Leadership was handed over', recover: '{name} leads those that are left' },
+      done: { addWitness: '{name} joined as a witness', add: '{name} joined as a learner', remove: '{name} was removed', promote: '{name} was made a voter', replace: '{name} joined', refill: '{name} was started for the refill', transfer: 'Leadership was handed over', recover: '{name} took over those that were left' },
       failed: { add: 'No node was added', remove: '{name} was not removed', promote: '{name} was not made a voter', replace: '{name} was not replaced', refill: '{name} was not refilled', transfer: 'Leadership was not handed over', recover: 'The cluster was not recovered' },
     },
     partition: {
@@ -175,9 +175,9 @@ export default {
       whole: 'All members hear each other.', nobody: 'No group holds a quorum: writes will stop.', deciding: 'Group {group} holds a quorum and can go on.', apply: 'Partition', reset: 'Put all together',
     },
     load: {
-      heading: 'Load generator', note: 'A client process that writes and reads', clients: 'Clients', rate: 'Operations a second', unlimited: 'As fast as answers come', valueBytes: 'Size of a value', readShare: 'Share of reads',
-      start: 'Start', adjust: 'Apply', stop: 'Stop', stopLoad: 'Stop the load', completed: 'completed', errors: 'errors', unknown: 'unknown outcomes', throughput: 'Throughput', totalCompleted: 'Completed', totalErrors: 'Errors', totalUnknown: 'Unknown outcomes', totalOutvoted: 'Lies outvoted', outvotedHint: 'Answers of members that enough others contradicted. They did not count.',
-      unknownHint: 'Sent and never answered: these may or may not have taken effect.', none: 'No load yet', noneHint: 'Throughput and latency appear here once it runs.',
+      clients: 'Clients', rate: 'Operations a second', unlimited: 'As fast as answers come', valueBytes: 'Size of a value', readShare: 'Share of reads',
+      start: 'Start the load', adjust: 'Apply', stopLoad: 'Stop the load', throughput: 'Throughput', totalCompleted: 'Completed', totalErrors: 'Errors', totalUnknown: 'Unknown outcomes', totalOutvoted: 'Lies outvoted', outvotedHint: 'Answers of members that enough others contradicted. They did not count.',
+      unknownHint: 'Sent and never answered: these may or may not have taken effect.',
       charts: { throughput: 'Completed operations a second', latency: 'Latency', trouble: 'Errors and unknown outcomes a second' },
       failed: { start: 'The load was not started', adjust: 'The load was not changed', stop: 'The load was not stopped' },
     },

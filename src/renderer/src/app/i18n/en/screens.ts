@@ -23,7 +23,7 @@ export default {
       lies: { 1: 'One replica: losing it stops writes, and it must be trusted.', 4: 'Four replicas: one may fail or lie.', 7: 'Seven replicas: two may fail or lie.' },
     },
     attach: { title: 'Attach a cluster', text: 'A cluster that already runs ({engines}), by its endpoints: plain, with TLS and client certificates, or with user and password. Nothing is installed or changed.', action: 'Attach a cluster' },
-    failed: 'The local cluster did not start', started: '{name} is starting',
+    failed: 'The local cluster did not start', started: '{name} was created',
     nameMissing: 'A name has 1 to 60 characters.',
   },
   attach: {

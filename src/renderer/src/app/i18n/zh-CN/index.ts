@@ -2,6 +2,8 @@ import consoleSentences from './console-sentences'
 import alerting from './alerting'
 import failures from './failures'
 import hosts from './hosts'
+import member from './member'
+import cockpit from './cockpit'
 import options from './options'
 import pages from './pages'
 import screens from './screens'
@@ -10,4 +12,4 @@ import shell from './shell'
 import simulator from './simulator'
 import ui from './ui'
 
-export default { ui, shell, ...screens, ...pages, ...alerting, ...options, ...hosts, ...simulator, failures, sentences: { ...sentences, ...consoleSentences } }
+export default { ui, shell, ...screens, ...pages, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...simulator, failures, sentences: { ...sentences, ...consoleSentences } }

@@ -37,7 +37,7 @@ export default {
       held: '只能在集群停止时为全体成员一起更改。', plan: '将要发生的事', same: '选择其他值即可看到将要发生的事。', from: '{from} → {to}',
       stopped: '不重启任何成员。下次启动后生效。', rolling: '成员逐个重启，前一个追上进度后才轮到下一个：',
       leads: '先移交领导权；写入会短暂停顿', later: '目前停机，启动后采用新值：{names}。',
-      meanwhile: '有成员重启时', failed: '选项未能更改', begun: '正在更改选项', remembered: '选项已更改',
+      meanwhile: '有成员重启时', failed: '选项未能更改', begun: '新选项已被接受', remembered: '选项已更改',
     },
   },
   operations: {

@@ -10,7 +10,7 @@ export default {
   drawing: {
     roles: {
       leader: '领导者', follower: '跟随者', candidate: '候选者', learner: '学习者', observer: '观察者', witness: '见证者', primary: '主节点', standby: '备库',
-      replica: '副本', down: '停机', damaged: '已损坏', refilling: '重新填充中', paused: '已暂停', unknown: '未知',
+      replica: '副本', deposed: '已被取代', stopped: '已停止', killed: '已强制终止', down: '停机', damaged: '已损坏', refilling: '重新填充中', paused: '已暂停', unknown: '未知',
     },
     nonVoter: '无投票权', halves: { outgoing: '仅在旧成员中投票', incoming: '仅在新成员中投票' }, stale: '已过时', faulted: '有故障生效',
     epochs: { 'raft-term': '任期 {value}', ballot: '投票编号 {value}', view: '视图 {value}', 'pg-timeline': '时间线 {value}', 'redis-epoch': '纪元 {value}', 'zab-epoch': '纪元 {value}', 'leader-epoch': '领导者纪元 {value}' },
@@ -120,17 +120,17 @@ export default {
   },
   lab: {
     notSandbox: '实验室只用于由 Quorate 运行的集群', notSandboxHint: '绝不会向接入的集群注入故障。启动一个本地集群，即可放心破坏。', unavailable: '无法连接集群',
-    past: '正在显示过去的时刻。故障只作用于当前。', toLive: '回到实时', startFirst: '请先启动集群。', drawing: '图形', tool: '工具',
-    tools: { aim: '选择', cutOne: '单向切断', cutBoth: '切断', partition: '分区' },
-    toolHints: { aim: '点击一条链路，在右侧设置。', cutOne: '点击要静默的那一半链路。', cutBoth: '点击链路以切断双向通信。', partition: '画一条线：两侧的成员将互相听不到。' },
+    past: '正在显示过去的时刻。故障只作用于当前。', startFirst: '请先启动集群。', drawing: '图形', tool: '工具',
+    tools: { aim: '选择', kill: '强制终止', pause: '暂停', slow: '减速', cutOne: '单向切断', cutBoth: '切断', partition: '分区' },
+    toolHints: { aim: '点击一条链路来设置故障。', kill: '点击成员以强制终止它。', pause: '点击成员以暂停或恢复它。', slow: '点击链路或其两端的成员：增加 200 ms。', cutOne: '点击要静默的那一半链路。', cutBoth: '点击链路或其两端的成员。', partition: '画一条线：两侧的成员将互相听不到。' },
     phases: { stopped: '已停止', starting: '启动中', running: '运行中', stopping: '停止中' },
     states: { starting: '启动中', running: '运行中', paused: '已暂停', stopped: '已停止', killed: '已强制终止', failed: '已失败', damaged: '已损坏', unknown: '未知' },
-    nodes: { lies: '说谎', heading: '进程', caption: '集群的进程', node: '节点', state: '状态', pid: '进程号', port: '端口', restarts: '重启次数', actions: '操作' },
+    nodes: { lies: '说谎', heading: '进程', caption: '集群的进程', node: '节点', state: '状态', pid: '进程号', port: '端口', folder: '文件夹', restarts: '重启次数', actions: '操作' },
     life: {
       label: '集群', outdated: '{names}：由较旧版本的 Quorate 启动。升级会逐个重启它们，领导者最后。', upgrade: '升级', upgradeFailed: '成员未能升级', start: '启动集群', stop: '停止集群', delete: '删除…', deleteConfirm: '删除', deleteTitle: '删除 {name}', deleteText: '将停止其进程，并永久删除其数据与历史记录。', deleted: '{name} 已删除',
     },
     faults: {
-      heading: '生效中的故障', none: '无。集群正常运行，未受干扰。', past: '仅列出当前的故障。当时生效的故障请查看事件。', healAll: '全部修复', undo: '撤销', undoOf: '撤销：{what}', partition: '分区：{groups}', paused: '{node} 已暂停', killed: '{node} 已被强制终止', stopped: '{node} 已停止',
+      healAll: '全部修复', undo: '撤销', undoOf: '撤销：{what}', partition: '分区：{groups}', paused: '{node} 已暂停', killed: '{node} 已被强制终止', stopped: '{node} 已停止',
       lying: { equivocate: '{node} 自相矛盾', forge: '{node} 伪造', silent: '{node} 沉默' },
       linkOne: '{from} 到 {to}', linkBoth: '{from} 与 {to} 之间', cut: '切断', latency: '延迟增加 {ms} ms', latencyJitter: '延迟增加 {ms} ± {jitter} ms', loss: '丢失 {percent} %', bandwidth: '最多 {kilobytes} kB/s',
     },
@@ -138,7 +138,7 @@ export default {
       heading: '链路故障', from: '从', to: '到', bothWays: '双向', latency: '延迟', jitter: '抖动', loss: '丢包', bandwidth: '带宽', unlimited: '不限', apply: '应用', cut: '切断', same: '请选择两个不同的成员。',
     },
     lies: {
-      proven: '已被证明说谎。', trust: '重新信任 {name}', heading: '说谎者', note: '每个成员如何对待其他成员', of: '{name} 的行为',
+      proven: '已被证明说谎。', trust: '重新信任 {name}', heading: '说谎者', of: '{name} 的行为',
       behaviours: { honest: '诚实', equivocate: '自相矛盾', forge: '伪造', silent: '沉默' },
       hints: {
         honest: '遵守协议。', equivocate: '对不同成员说不同的话，每句都正确签名。', forge: '冒用他人名义，篡改他人所言；给客户端错误的应答。',
@@ -170,7 +170,7 @@ export default {
         learner: '它接收日志，在被设为投票成员之前不投票。',
         witness: '它投票并确认，但不保存数据，也从不领导。见证者最多占投票成员的一半。它不能变为保存数据的成员。',
       },
-      done: { addWitness: '{name} 作为见证者加入', add: '{name} 作为学习者加入', remove: '{name} 已移除', promote: '{name} 已成为投票成员', replace: '{name} 已加入并开始追赶', refill: '{name} 正由其他成员填充', transfer: '领导权已移交', recover: '{name} 领导剩余成员继续运行' },
+      done: { addWitness: '{name} 已作为见证者加入', add: '{name} 已作为学习者加入', remove: '{name} 已被移除', promote: '{name} 已成为投票者', replace: '{name} 已加入', refill: '已启动 {name} 以重新填充', transfer: '领导权已移交', recover: '{name} 已接管剩余的成员' },
       failed: { add: '没有添加节点', remove: '{name} 未被移除', promote: '{name} 未成为投票成员', replace: '{name} 未被替换', refill: '{name} 未被重新填充', transfer: '领导权未移交', recover: '集群未恢复' },
     },
     partition: {
@@ -178,9 +178,9 @@ export default {
       whole: '所有成员可以互相听到。', nobody: '没有一组达到法定人数：写入将停止。', deciding: '第 {group} 组达到法定人数，可以继续工作。', apply: '分区', reset: '全部合并',
     },
     load: {
-      heading: '负载生成器', note: '一个读写数据的客户端进程', clients: '客户端数', rate: '每秒操作数', unlimited: '得到应答即发送下一个', valueBytes: '值的大小', readShare: '读操作占比',
-      start: '开始', adjust: '应用', stop: '停止', stopLoad: '停止负载', completed: '已完成', errors: '错误', unknown: '结果未知', throughput: '吞吐量', totalCompleted: '已完成', totalErrors: '错误', totalUnknown: '结果未知', totalOutvoted: '被否决的谎言', outvotedHint: '与足够多的其他成员相矛盾的应答。它们没有被采纳。',
-      unknownHint: '已发送但始终没有应答：可能已生效，也可能没有。', none: '尚无负载', noneHint: '开始后，吞吐量与延迟会显示在这里。',
+      clients: '客户端数', rate: '每秒操作数', unlimited: '得到应答即发送下一个', valueBytes: '值的大小', readShare: '读操作占比',
+      start: '启动负载', adjust: '应用', stopLoad: '停止负载', throughput: '吞吐量', totalCompleted: '已完成', totalErrors: '错误', totalUnknown: '结果未知', totalOutvoted: '被否决的谎言', outvotedHint: '与足够多的其他成员相矛盾的应答。它们没有被采纳。',
+      unknownHint: '已发送但始终没有应答：可能已生效，也可能没有。',
       charts: { throughput: '每秒完成的操作', latency: '延迟', trouble: '每秒错误与结果未知' },
       failed: { start: '负载未能开始', adjust: '负载未能更改', stop: '负载未能停止' },
     },

@@ -1,0 +1,58 @@
+<script setup lang="ts">
+/** The load as one button. Its arrow holds rate, clients and size. */
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { ChevronDown, Play, Square } from 'lucide-vue-next'
+import { PopoverContent, PopoverRoot, PopoverTrigger } from 'reka-ui'
+import { LOAD_DEFAULTS } from '../../../../contract/load'
+import { useFormat } from '../../composables'
+import { Badge, Button, Checkbox, Field, NumberInput, Slider } from '../../ui'
+import { loadDraftOf, loadSettingsOf } from './model'
+import type { Load } from './useLoad'
+
+const props = defineProps<{ load: Load; disabled: boolean }>()
+const { t } = useI18n()
+const format = useFormat()
+const isOpen = ref(false)
+const isRunning = computed(() => props.load.isRunning.value)
+const rate = computed(() => props.load.state.value?.settings.ratePerSecond)
+const draft = ref({ ...loadDraftOf(LOAD_DEFAULTS) })
+watch(isOpen, () => (draft.value = loadDraftOf(props.load.state.value?.settings ?? LOAD_DEFAULTS)))
+function apply(): void {
+  void props.load[isRunning.value ? 'adjust' : 'start'](loadSettingsOf(draft.value))
+  isOpen.value = false
+}
+</script>
+
+<template>
+  <Badge v-if="isRunning" tone="ok">{{ rate ? t('cockpit.running', { rate: format.number(rate) }) : t('cockpit.full') }}</Badge>
+  <div class="load">
+    <Button class="main" :variant="isRunning ? 'default' : 'primary'" :disabled="disabled" :busy="load.busy.value" @press="isRunning ? load.stop() : load.start()">
+      <template #icon><component :is="isRunning ? Square : Play" :size="13" aria-hidden="true" /></template>{{ t(isRunning ? 'lab.load.stopLoad' : 'lab.load.start') }}
+    </Button>
+    <PopoverRoot v-model:open="isOpen">
+      <PopoverTrigger as-child :disabled="disabled"><Button class="arrow" :aria-label="t('cockpit.settings')"><ChevronDown :size="14" aria-hidden="true" /></Button></PopoverTrigger>
+      <PopoverContent class="q-floating" align="end" :side-offset="4" :collision-padding="8">
+        <form @submit.prevent="apply">
+          <Field :label="t('lab.load.rate')"><NumberInput v-model="draft.ratePerSecond" :min="1" :max="200000" :step="10" unit="/s" :disabled="draft.unlimited" /></Field>
+          <Checkbox v-model="draft.unlimited" :label="t('lab.load.unlimited')" />
+          <Field :label="t('lab.load.clients')"><NumberInput v-model="draft.clients" :min="1" :max="512" /></Field>
+          <Field :label="t('lab.load.valueBytes')"><NumberInput v-model="draft.valueBytes" :min="1" :max="65536" :step="64" unit="B" /></Field>
+          <div>
+            <p class="share">{{ t('lab.load.readShare') }}<output>{{ draft.readPercent }} %</output></p>
+            <Slider v-model="draft.readPercent" :label="t('lab.load.readShare')" :max="100" :step="5" :text="`${draft.readPercent} %`" />
+          </div>
+          <Button type="submit" variant="primary">{{ t(isRunning ? 'lab.load.adjust' : 'lab.load.start') }}</Button>
+        </form>
+      </PopoverContent>
+    </PopoverRoot>
+  </div>
+</template>
+
+<style scoped>
+.load { display: flex; }
+.load .main { border-radius: var(--radius-m) 0 0 var(--radius-m); }
+.load .arrow { padding: 0 var(--space-2); border-left: 0; border-radius: 0 var(--radius-m) var(--radius-m) 0; }
+form { display: grid; gap: var(--space-3); width: 240px; padding: var(--space-3); }
+.share { display: flex; justify-content: space-between; font-weight: var(--weight-medium); }
+</style>

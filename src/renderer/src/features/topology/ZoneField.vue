@@ -1,0 +1,24 @@
+<script setup lang="ts">
+/** The zone of a member, given by hand. Saved with Enter, or when the field is left. */
+import { ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { ZONE_CHARACTERS_MAX } from '../../../../contract/system'
+import { lineOf, useConsole, useFailure } from '../../composables'
+import { Field, TextInput } from '../../ui'
+
+const props = defineProps<{ clusterId: string; nodeId: string; zone: string }>()
+const { t } = useI18n()
+const client = useConsole()
+const tellFailure = useFailure()
+const draft = ref(props.zone)
+const error = ref<string | null>(null)
+watch(() => props.zone, (zone) => (draft.value = zone))
+async function save(): Promise<void> {
+  const kept = await client.call('clusters.zone', { clusterId: props.clusterId, nodeId: props.nodeId, zone: draft.value.trim() || null })
+  error.value = kept.ok ? null : lineOf(tellFailure(kept.error))
+}
+</script>
+
+<template>
+  <Field :label="t('member.zone')" :hint="t('member.zoneHint')" :error="error"><TextInput v-model="draft" :maxlength="ZONE_CHARACTERS_MAX" @change="save" /></Field>
+</template>
