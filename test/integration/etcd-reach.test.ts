@@ -1,4 +1,5 @@
 /** How etcd is reached, or why it is not: TLS, passwords, wrong addresses. */
+import { X509Certificate } from 'node:crypto'
 import fs from 'node:fs'
 import { createServer } from 'node:http'
 import net from 'node:net'
@@ -13,6 +14,7 @@ import { MEMORY_ONLY } from '../../src/contract/ports'
 import { TEST_SECRET_STORE, testDomain } from './support/engines-domain'
 import { EtcdTestCluster, etcdInstalled, makeCertificates, type EtcdFiles } from './support/etcd-cluster'
 import { freePorts } from './support/ports'
+import { until } from './support/until'
 
 const read = (file: string): string => fs.readFileSync(file, 'utf8')
 const plain = (...endpoints: string[]): Target => ({ endpoints, tls: null, auth: null })
@@ -87,6 +89,8 @@ describe.skipIf(!etcdInstalled())('etcd with TLS and client certificates', () =>
     const observations = await engines.observeAll(attached.value.id)
     expect(observations.map((each) => each.reachability)).toEqual(['ok', 'ok', 'ok'])
     expect(observations.flatMap((each) => each.groups[0]?.peers ?? []).map((peer) => peer.flow)).toEqual(['replicate', 'replicate'])
+    const measured = await until('/metrics is read', 30_000, async () => (await engines.observeAll(attached.value.id)).find(({ vitals }) => Number(vitals?.['open-files']) > 0))
+    expect(measured.vitals?.['certificate-ends-at']).toBe(Math.min(...[files.ca, files.serverCertificate].map((file) => Date.parse(new X509Certificate(read(file)).validTo))))
     expect(JSON.stringify(disk.content)).not.toContain('PRIVATE KEY')
     const again = await engines.handlers['engines.attach']({ name: 'the same', target: target() })
     expect(again).toMatchObject({ ok: false, error: { code: 'already-attached' } })

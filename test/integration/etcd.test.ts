@@ -53,6 +53,13 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
       const peers = leader === undefined ? [] : group(leader).peers
       expect(peers).toHaveLength(2)
       for (const peer of peers) expect(peer.flow).toBe('replicate')
+      const measured = await until('a member tells the vitals of some writes', 30_000, async () => {
+        etcd.ctl(['put', 'some', 'work'])
+        return (await cluster.observeAll()).find(({ vitals }) => Number(vitals?.['requests-per-second']) > 0 && Number(vitals?.['commit-p99-ms']) > 0)
+      })
+      for (const name of ['flush-p50-ms', 'memory-bytes', 'open-files'] as const) expect(measured.vitals?.[name]).toBeGreaterThan(0)
+      expect(measured.vitals).toMatchObject({ 'clock-offset-ms': 0, 'proposals-failed-per-second': 0, 'snapshot-taken-at': { unknown: 'not-measured' } })
+      expect(measured.storage.quotaBytes).toBe(2n ** 31n)
     } finally {
       cluster.close()
     }
@@ -215,6 +222,10 @@ describe.skipIf(!etcdInstalled())('an etcd out of space', () => {
       const full = await until('the alarm is seen', 10_000, async () => (await cluster.observeAll()).find((each) => each.alarms.length > 0))
       expect(full.alarms[0]).toMatchObject({ code: 'NOSPACE' })
       expect(full.alarms[0]?.text).toContain('n1')
+      await until('the quota is an issue', 10_000, async () => {
+        await cluster.observeAll()
+        return derive(cluster.moment(), Date.now()).issues.some(({ code }) => code === 'quota')
+      })
     } finally {
       cluster.close()
       await etcd.close()

@@ -1,8 +1,12 @@
 import type { Measured, NodeObservation, Position } from '../observation'
-import { isUnknown, VITAL_NAMES } from '../observation'
+import { isUnknown, knownOr, VITAL_NAMES } from '../observation'
 import type { MetricName } from './metrics'
 import { mainGroup } from './survey'
+import { DEFAULT_THRESHOLDS } from './thresholds'
 import type { ClusterDerivation, Sample } from './types'
+
+/** Of a silent peer a member repeats what it knew last. That is no measurement: charts show a gap. */
+const isSilent = ({ silentForMs }: { readonly silentForMs: Measured<number> }): boolean => knownOr(silentForMs, 0) > DEFAULT_THRESHOLDS.staleAfterMs
 
 /**
  * The figures of one observation, for history. What is unknown gives no sample at all. Positions above 2^53 lose precision
@@ -28,14 +32,15 @@ export function samplesOf(observation: NodeObservation): Sample[] {
     position('committed-index', group.log.committed)
     position('applied-index', group.log.applied)
     for (const peer of group.peers) {
+      put('silent-ms', peer.lag.silentForMs, peer.id)
+      if (isSilent(peer.lag)) continue
       put('lag-entries', peer.lag.entries, peer.id)
       put('lag-bytes', peer.lag.bytes, peer.id)
       put('lag-seconds', peer.lag.seconds, peer.id)
-      put('silent-ms', peer.lag.silentForMs, peer.id)
     }
   }
   for (const link of observation.links) {
-    put('link-rtt-ms', link.rttMs, link.peerId)
+    if (link.connected !== false && !isSilent(link)) put('link-rtt-ms', link.rttMs, link.peerId)
     put('link-bytes-per-second', link.bytesPerSecond, link.peerId)
     const kinds = Object.values(link.messagesPerSecond)
     if (kinds.length > 0) put('link-messages-per-second', kinds.reduce((sum, rate) => sum + rate, 0), link.peerId)

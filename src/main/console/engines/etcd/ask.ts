@@ -6,11 +6,13 @@ import type { Trouble } from '../trouble'
 import { ETCD } from './description'
 import { EtcdEndpoint, type CallOutcome } from './endpoint'
 import { fromGrpc, isStaleToken } from './failure'
+import { PageReader } from './http'
 import { DIAGNOSIS_EVERY_MS, TIMEOUTS_UNTIL_REDIAL } from './limits'
 import { answerOf, type EtcdAnswer } from './observation'
-import { ProgressReader } from './progress'
+import { parseDebugVars } from './progress'
 import { NO_LEADER, type EtcdStatus } from './protocol'
 import { TokenHolder } from './token'
+import { VitalsReader } from './vitals'
 
 export type ReadOutcome = { readonly ok: true; readonly answer: EtcdAnswer } | { readonly ok: false; readonly trouble: Trouble }
 
@@ -24,7 +26,8 @@ export class EtcdMemberConnection implements Member {
   readonly channel: EtcdEndpoint
   readonly #access: Access
   readonly #token: TokenHolder
-  readonly #progress: ProgressReader
+  readonly #progress: PageReader
+  readonly #vitals: VitalsReader
   #diagnosis: { readonly about: string; readonly trouble: Trouble; readonly atMs: number } | null = null
   #diagnosing: Promise<Trouble> | null = null
   #timeoutsInARow = 0
@@ -33,7 +36,8 @@ export class EtcdMemberConnection implements Member {
     this.channel = new EtcdEndpoint(endpoint, access)
     this.#access = access
     this.#token = new TokenHolder(this.channel, access.auth)
-    this.#progress = new ProgressReader(endpoint, access)
+    this.#progress = new PageReader(endpoint, '/debug/vars', access, 'once')
+    this.#vitals = new VitalsReader(new PageReader(endpoint, '/metrics', access, 'each-time'))
   }
 
   get token(): TokenHolder {
@@ -43,11 +47,14 @@ export class EtcdMemberConnection implements Member {
   close(): void {
     this.channel.close()
     this.#progress.close()
+    this.#vitals.close()
   }
 
   async ask(timeoutMs: number): Promise<AskOutcome> {
     const read = await this.read(timeoutMs)
-    return read.ok ? { ok: true, answer: answerOf(read.answer) } : read
+    if (read.ok) void this.#vitals.refresh()
+    else this.#vitals.forget('not-measured')
+    return read.ok ? { ok: true, answer: answerOf({ ...read.answer, health: this.#vitals.latest }) } : read
   }
 
   /** In etcd's own words. */
@@ -68,7 +75,8 @@ export class EtcdMemberConnection implements Member {
     const { leader, header } = status.value
     const asksRaft = leader === NO_LEADER || leader === header.member_id
     const progress = asksRaft ? this.#progress.read(deadlineMs - Date.now()) : null
-    const [members, raft] = await Promise.all([listing, progress])
+    const [members, page] = await Promise.all([listing, progress])
+    const raft = parseDebugVars(page?.text ?? '')
     this.#diagnosis = null
     return { ok: true, answer: { status: status.value, members: members.ok ? members.value : null, raft, rttMs: status.rttMs } }
   }

@@ -7,6 +7,7 @@ import type { Answer } from '../engine'
 import type { KnownMember } from '../membership'
 import type { RaftStatus } from './progress'
 import { NO_LEADER, type EtcdMember, type EtcdStatus } from './protocol'
+import type { Health } from './vitals'
 
 export interface EtcdAnswer {
   readonly status: EtcdStatus
@@ -15,6 +16,8 @@ export interface EtcdAnswer {
   /** From /debug/vars, where it was asked and answered. */
   readonly raft: RaftStatus | null
   readonly rttMs: number
+  /** From /metrics. A probe does not ask for it. */
+  readonly health?: Health
 }
 
 const GROUP_ID = 'raft'
@@ -131,8 +134,9 @@ export function saidBy(answer: EtcdAnswer): Answer['said'] {
       usedBytes: status.dbSize,
       // 3.3 and older have neither field; proto3 then reads 0, which no database has.
       inUseBytes: status.dbSizeInUse === 0n ? unknown('not-supported') : status.dbSizeInUse,
-      quotaBytes: status.dbSizeQuota === 0n ? unknown('not-reported') : status.dbSizeQuota,
+      quotaBytes: status.dbSizeQuota === 0n ? answer.health?.quotaBytes ?? unknown('not-reported') : status.dbSizeQuota,
     },
+    ...(answer.health && { vitals: answer.health.vitals }),
     // Raft's own term can be ahead of the term Status tells, which is that of the last applied entry.
     extras: { etcdClusterId: status.header.cluster_id, ...(raftTerm === undefined || isUnknown(raftTerm) ? {} : { raftStateTerm: raftTerm }) },
   }
