@@ -39,6 +39,8 @@ export interface Incident {
   readonly nodeIds: readonly string[]
   /** The faults of the Lab that caused it, by the ids that undo them; empty if it came by itself. */
   readonly faultIds: readonly string[]
+  /** The alerts that fired as part of it, also those that `parts` leaves out. */
+  readonly alertIds: readonly string[]
   /** The card: first the cause, then who took over, what it cost, and what the console did not see. */
   readonly what: readonly Sentence[]
   /** Keys of sentences. */

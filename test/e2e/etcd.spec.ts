@@ -28,7 +28,7 @@ test('etcd is attached, loses its leader, and says so itself', async ({ quorate 
     await expect(sentence(page)).toHaveText(AT_RISK, { timeout: 20_000 })
     await goTo(page, 'Events')
     await expect.poll(async () => page.getByText(/was elected leader in term/).allInnerTexts().then((all) => all.some((text) => Number(/term (\d+)/.exec(text)?.[1]) > term))).toBe(true)
-    await goTo(page, 'Alerts')
+    await goTo(page, 'Incidents')
     await expect(page.getByText(new RegExp(`${leader} does not answer`)).first()).toBeVisible()
     await goTo(page, 'Consensus')
     await page.screenshot({ path: screenshotPath(`etcd-consensus-${transport}`) })

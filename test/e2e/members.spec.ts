@@ -82,7 +82,7 @@ test('a damaged member is shown as such, and refilled from the others out of its
   await expect(sentence(page)).toContainText(`${damaged} is damaged and takes no part; losing one more stops writes.`)
   await expect(actions.getByRole('button', { name: 'Refill from the others…' })).toBeVisible()
   await inBothThemes(page, `members-damaged-${transport}`)
-  await goTo(page, 'Alerts')
+  await goTo(page, 'Incidents')
   const alert = page.getByRole('article', { name: `The data of ${damaged} is damaged.` })
   await inBothThemes(page, `members-damaged-alert-${transport}`)
   await alert.getByRole('button', { name: 'Refill from the others…' }).click()

@@ -25,7 +25,7 @@ test('a cluster under load that lost its leader once, in pictures', { tag: '@pic
   await actions.getByRole('button', { name: 'Kill' }).click()
   await expect(sentence(page)).toHaveText(AT_RISK)
   await page.locator('main').evaluate((main) => main.scrollTo({ top: 0 }))
-  await goTo(page, 'Alerts')
+  await goTo(page, 'Incidents')
   await expect(page.getByText(new RegExp(`^${leader} does not answer`)).first()).toBeVisible()
   await picture('alerts')
   await goTo(page, 'Consensus')

@@ -23,7 +23,7 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   await expect(sentence(page)).toHaveText(/^Writes go on\. .*losing one more stops writes\.$/, { timeout: 60_000 })
   await expect(page.locator('dl').getByText('Lies outvoted', { exact: true }).locator('xpath=following-sibling::dd')).not.toHaveText('0', { timeout: 30_000 })
   await inBothThemes(page, 'protocols-lab-liar')
-  await goTo(page, 'Alerts')
+  await goTo(page, 'Incidents')
   await expect(page.getByText(new RegExp(`^${primary} broke the protocol, according to `)).first()).toBeVisible({ timeout: 30_000 })
 
   await goTo(page, 'Lab')

@@ -31,7 +31,7 @@ test('the leader is killed: another leads in a later term, an alert fires, and t
   await expect(page.getByRole('list', { name: 'What each fault did' })).toContainText(new RegExp(`${leader}.* killed.*Without a leader for [\\d.]+ m?s\\.`))
   await keep(page, `lab-killed-${transport}`)
 
-  await goTo(page, 'Alerts')
+  await goTo(page, 'Incidents')
   await expect(page.getByText(new RegExp(`^${leader} does not answer: `)).first()).toBeVisible()
   await keep(page, `alerts-${transport}`)
   await goTo(page, 'Consensus')

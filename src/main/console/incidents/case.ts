@@ -73,7 +73,7 @@ function costInWords({ requests }: Case['cost']): Sentence | null {
 }
 
 export function cardOf(kept: Case): Incident {
-  const { id, clusterId, sinceMs, untilMs, head, faultIds, cost, parts, counts, isSilenced, times, unseenMs } = structuredClone(kept)
+  const { id, clusterId, sinceMs, untilMs, head, faultIds, alertIds, cost, parts, counts, isSilenced, times, unseenMs } = structuredClone(kept)
   const what = [
     head.sentence,
     times > 1 ? words('incident.flaps', { count: times }) : null,
@@ -83,7 +83,7 @@ export function cardOf(kept: Case): Incident {
     kept.isCutShort ? words('incident.cut-short') : null,
   ]
   return {
-    id, clusterId, sinceMs, untilMs, need: kept.needsYou ? 'needs-you' : 'watch', cause: head.cause, nodeIds: head.nodeIds, faultIds, what: what.filter((each) => each !== null),
+    id, clusterId, sinceMs, untilMs, need: kept.needsYou ? 'needs-you' : 'watch', cause: head.cause, nodeIds: head.nodeIds, faultIds, alertIds, what: what.filter((each) => each !== null),
     likelyCause: head.likelyCause, advice: head.advice, cost, parts: parts.sort((one, other) => one.atMs - other.atMs), counts, isSilenced,
   }
 }

@@ -3,7 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { useAlerts, useClusterMoment, useClusters, useDerivation, useSentence, useTime } from '../../composables'
+import { useClusterMoment, useClusters, useDerivation, useIncidents, useSentence, useTime } from '../../composables'
 import { Badge, Button, EmptyState, StaleBadge, StateMark } from '../../ui'
 import { pagesOf } from '../cluster-pages'
 import ClusterMenu from './ClusterMenu.vue'
@@ -14,7 +14,7 @@ const STALE_AFTER_MS = 10_000
 const { t } = useI18n()
 const router = useRouter()
 const clusters = useClusters()
-const alerts = useAlerts()
+const incidents = useIncidents()
 const time = useTime()
 const tell = useSentence()
 const cluster = computed(() => clusters.byId(props.clusterId))
@@ -25,7 +25,7 @@ const sentence = computed(() => (derivation.value ? tell(derivation.value.senten
 const parts = computed(() => /^([^.。]+[.。])\s*(.*)$/s.exec(sentence.value)?.slice(1) ?? [sentence.value, ''])
 const heardAtMs = computed(() => Math.max(0, ...(moment.value?.observations.map((observation) => observation.atMs) ?? [])))
 const stale = computed(() => heardAtMs.value > 0 && time.atMs - heardAtMs.value > STALE_AFTER_MS && derivation.value?.state !== 'stopped' && derivation.value?.state !== 'behind')
-const firing = computed(() => alerts.firingOf(props.clusterId).length)
+const open = computed(() => incidents.countOf(props.clusterId))
 const tabs = computed(() => pagesOf(cluster.value))
 </script>
 
@@ -48,7 +48,7 @@ const tabs = computed(() => pagesOf(cluster.value))
       </p>
       <nav class="tabs" :aria-label="t('shell.tabs.label')">
         <RouterLink v-for="tab in tabs" :key="tab" class="tab" :to="{ name: tab, params: { clusterId } }">
-          {{ t(`shell.tabs.${tab}`) }}<span v-if="tab === 'alerts' && firing > 0" class="count">{{ firing }}</span>
+          {{ t(`shell.tabs.${tab}`) }}<span v-if="tab === 'alerts' && open > 0" class="count">{{ open }}</span>
         </RouterLink>
       </nav>
     </header>

@@ -5,7 +5,8 @@ import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import { Pause, Play, SkipBack, SkipForward } from 'lucide-vue-next'
 import { liveRange } from '../../composables/charts/range'
-import { SPEEDS, useConnection, useFormat, useTime, type Speed } from '../../composables'
+import { SPEEDS, useConnection, useFormat, useIncidents, useTime, type Speed } from '../../composables'
+import IncidentSpans from '../../composables/incidents/IncidentSpans.vue'
 import { IconButton, Select } from '../../ui'
 import StatusCells from './StatusCells.vue'
 import TimeTrack from './TimeTrack.vue'
@@ -28,8 +29,11 @@ watch(() => time.atMs, (atMs) => { if (held.value) held.value = windowAround(hel
 
 const clusterId = computed(() => (typeof route.params['clusterId'] === 'string' ? route.params['clusterId'] : null))
 const ticks = useTimeTicks(window, clusterId)
-const previous = computed(() => ticks.value.findLast((tick) => tick.atMs < (time.isLive ? time.nowMs : time.atMs) - 500))
-const next = computed(() => (time.isLive ? undefined : ticks.value.find((tick) => tick.atMs > time.atMs)))
+const store = useIncidents()
+const incidents = computed(() => (clusterId.value === null ? store.all : store.of(clusterId.value)))
+const stops = computed(() => [...ticks.value, ...incidents.value.map(({ sinceMs }) => ({ atMs: sinceMs }))].sort((one, other) => one.atMs - other.atMs))
+const previous = computed(() => stops.value.findLast((tick) => tick.atMs < (time.isLive ? time.nowMs : time.atMs) - 500))
+const next = computed(() => (time.isLive ? undefined : stops.value.find((tick) => tick.atMs > time.atMs)))
 const text = computed(() =>
   time.isLive ? t('shell.time.atLive', { time: format.value.clock(time.nowMs) }) : t('shell.time.atPast', { time: format.value.when(time.atMs), age: format.value.span(time.nowMs - time.atMs) }))
 const speed = computed({ get: () => time.speed, set: (value: Speed) => (time.speed = value) })
@@ -46,10 +50,13 @@ const playLabel = computed(() => (time.isLive ? t('shell.time.pause') : time.pla
       <IconButton size="s" :label="t('shell.time.next')" :disabled="!next" @press="next && time.goTo(next.atMs)"><SkipForward :size="14" /></IconButton>
       <Select v-if="!time.isLive" v-model="speed" class="speed" size="s" :label="t('shell.time.speed')" :options="speeds" />
     </div>
-    <TimeTrack
-      :window="window" :at-ms="time.isLive ? window.toMs : time.atMs" :live="time.isLive" :recorded-from-ms="time.fromMs" :ticks="ticks" :label="t('shell.time.track')" :text="text" :clock="format.clock"
-      @seek="time.goTo" @live="time.goLive()" @step="time.step"
-    />
+    <div class="axis">
+      <TimeTrack
+        :window="window" :at-ms="time.isLive ? window.toMs : time.atMs" :live="time.isLive" :recorded-from-ms="time.fromMs" :ticks="ticks" :label="t('shell.time.track')" :text="text" :clock="format.clock"
+        @seek="time.goTo" @live="time.goLive()" @step="time.step"
+      />
+      <div class="lane"><IncidentSpans :incidents="incidents" :axis="window" :now-ms="time.nowMs" :names-cluster="clusterId === null" @choose="time.goTo($event.sinceMs)" /></div>
+    </div>
     <button type="button" class="live" :class="{ on: time.isLive, cut: connection.state !== 'connected' }" :aria-pressed="time.isLive" :title="t('shell.time.toLive')" @click="time.goLive()">
       <span class="dot" aria-hidden="true" />{{ t('shell.time.live') }}
     </button>
@@ -63,6 +70,8 @@ const playLabel = computed(() => (time.isLive ? t('shell.time.pause') : time.pla
 .time-bar { grid-area: time; display: flex; align-items: center; gap: var(--space-2); min-width: 0; height: 48px; padding: 0 var(--space-3); border-top: 1px solid var(--line); background: var(--surface-0); }
 .time-bar.at { border-top-color: var(--past); background: var(--past-soft); }
 .controls { display: flex; align-items: center; gap: 2px; }
+.axis { position: relative; flex: 1; min-width: 90px; margin: 6px 8px 0; }
+.lane { position: absolute; inset: 2px 0 auto; height: 9px; pointer-events: none; }
 .live { display: inline-flex; align-items: center; gap: 6px; height: var(--control-s); padding: 0 var(--space-2); border: 1px solid var(--line-control); border-radius: var(--radius-m); background: transparent; color: var(--text-1); font-size: var(--text-s); font-weight: var(--weight-medium); }
 .live:hover { background: var(--surface-hover); }
 .live.on { border-color: var(--state-ok); color: var(--state-ok); }

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The track of the time bar: a slider over recorded time, with elections and alerts as ticks. */
+/** The track of the time bar: a slider over recorded time, with elections as ticks. */
 import { computed, ref, useTemplateRef } from 'vue'
 import { useRoom } from '../../ui/drawing/room'
 import { labelTimes, momentAt, shareOf, type TimeTick, type TimeWindow } from './time-scale'
@@ -63,25 +63,21 @@ function onKey(event: KeyboardEvent): void {
     <span class="line" />
     <span class="recorded" :style="{ left: percent(recordedFromMs), right: '0' }" />
     <span class="past" :style="{ left: percent(recordedFromMs), width: `calc(${percent(atMs)} - ${percent(recordedFromMs)})` }" />
-    <span v-for="tick in shownTicks" :key="`${tick.atMs}${tick.kind}${tick.text}`" class="tick" :class="tick.kind" :style="{ left: percent(tick.atMs) }" :title="`${clock(tick.atMs)} ${tick.text}`" aria-hidden="true" />
+    <span v-for="tick in shownTicks" :key="`${tick.atMs}${tick.text}`" class="tick" :style="{ left: percent(tick.atMs) }" :title="`${clock(tick.atMs)} ${tick.text}`" aria-hidden="true" />
     <span class="knob" :style="{ left: live ? '100%' : percent(atMs) }" />
   </div>
 </template>
 
 <style scoped>
-.track { position: relative; flex: 1; min-width: 90px; height: 34px; margin: 0 8px; touch-action: none; cursor: default; }
+.track { position: relative; height: 34px; touch-action: none; cursor: default; }
 .line, .recorded, .past { position: absolute; left: 0; right: 0; top: 12px; height: 3px; border-radius: 2px; }
 .line { background: var(--line); }
 .recorded { background: var(--line-strong); }
 .past { right: auto; background: var(--text-3); }
 .is-live .past { background: var(--state-ok); opacity: 0.55; }
 .label { position: absolute; bottom: -1px; transform: translateX(-50%); color: var(--text-3); font-size: 0.6875rem; line-height: 14px; white-space: nowrap; pointer-events: none; }
-.tick { position: absolute; top: 7px; width: 3px; height: 13px; margin-left: -1.5px; border-radius: 1px; background: var(--text-3); }
-.tick.leader { background: var(--accent); }
-.tick.election { top: 9px; height: 9px; width: 2px; background: var(--accent); opacity: 0.6; }
-.tick.alert { background: var(--state-risk); height: 7px; top: 4px; border-radius: 50%; width: 7px; margin-left: -3.5px; }
-.tick.lost { background: var(--state-lost); }
-.knob { position: absolute; top: 6px; width: 15px; height: 15px; margin-left: -7.5px; border: 3px solid var(--past); border-radius: 50%; background: var(--surface-2); }
+.tick { position: absolute; top: 7px; width: 3px; height: 13px; margin-left: -1.5px; border-radius: 1px; background: var(--accent); }
+.knob { position: absolute; z-index: 1; top: 6px; width: 15px; height: 15px; margin-left: -7.5px; border: 3px solid var(--past); border-radius: 50%; background: var(--surface-2); }
 .is-live .knob { border-color: var(--state-ok); }
 .dragging .knob { transform: scale(1.15); }
 .track:focus-visible { outline-offset: 2px; }

@@ -5,7 +5,6 @@ export interface TimeWindow {
 }
 export interface TimeTick {
   readonly atMs: number
-  readonly kind: 'election' | 'leader' | 'alert' | 'lost'
   readonly text: string
 }
 

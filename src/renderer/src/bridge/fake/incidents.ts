@@ -16,6 +16,7 @@ export function incidentsOf(cluster: FakeCluster, nowMs: number): readonly Incid
       cause, nodeIds: [nodeId], faultIds: cluster.isManaged ? [`${cause}-${nodeId}`] : [], likelyCause: 'cause.ended', advice: 'advice.check-node', isSilenced: false,
       what: [{ key: cause === 'killed' ? 'event.node-kill' : 'event.node-pause', parameters: { name: nodeId } }, ...(election ? [election.sentence] : [])],
       cost: { leaderlessMs: election ? election.atMs - fromMs : 0, leaderlessSinceMs: null, requests: null },
+      alertIds: alerts.map(({ alertId }) => alertId),
       parts, counts: Object.fromEntries(INCIDENT_PART_KINDS.map((kind) => [kind, parts.filter((part) => part.kind === kind).length])) as Incident['counts'],
     }
   })

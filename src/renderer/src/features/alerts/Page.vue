@@ -1,77 +1,119 @@
 <script setup lang="ts">
-/** The alerts of one cluster, as they stand at the moment of the time bar. */
-import { computed, ref, watch } from 'vue'
+/** The incidents of one cluster at the moment of the time bar, with its silences and rules. `?incident=ID` goes to that card; `&silence` also opens the form for it. */
+import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { BellOff, CheckCheck } from 'lucide-vue-next'
-import { CONSOLE } from '../../../../core/observe'
-import type { AlertState } from '../../../../contract/health'
-import { useClusters, useDerivation, useFailure, useTime } from '../../composables'
+import { useRoute, useRouter, type LocationQuery } from 'vue-router'
+import { BellOff, CalendarClock } from 'lucide-vue-next'
+import type { Incident } from '../../../../contract/incidents'
+import { useClusters, useDerivation, useFailure, useIncidents, useSilences, useTime } from '../../composables'
+import { useClusterIncidents } from '../../composables/incidents/useClusterIncidents'
 import type { Asking } from '../../composables/sandbox/membership'
 import MemberDialog from '../../composables/sandbox/MemberDialog.vue'
 import { useSandbox } from '../../composables/sandbox/useSandbox'
-import { EmptyState, FailureNotice, LoadingState, Tabs } from '../../ui'
-import AlertCard from './AlertCard.vue'
+import { Button, FailureNotice, LoadingState, Segmented } from '../../ui'
+import Band, { type Stretch } from './Band.vue'
+import Cards from './Cards.vue'
+import Receivers from './Receivers.vue'
 import RuleTable from './RuleTable.vue'
-import { useClusterAlerts } from './useClusterAlerts'
+import SilenceForm from './SilenceForm.vue'
+import SilenceList from './SilenceList.vue'
 
 const props = defineProps<{ clusterId: string }>()
+const VIEWS = ['open', 'past', 'silences', 'rules'] as const
 const { t } = useI18n()
 const tellFailure = useFailure()
 const time = useTime()
-const derivation = useDerivation(() => props.clusterId)
-const alerts = useClusterAlerts(props.clusterId)
-const sandbox = useSandbox(props.clusterId)
 const clusters = useClusters()
+const incidents = useIncidents()
+const allSilences = useSilences()
+const derivation = useDerivation(() => props.clusterId)
+const sandbox = useSandbox(props.clusterId)
+const { open, past, lone, alerts, isRead, failure } = useClusterIncidents(props.clusterId)
 const info = computed(() => clusters.byId(props.clusterId))
 const asking = ref<Asking | null>(null)
-const tab = ref('firing')
-// What was resolved is a list of the present; the past has no such tab.
-watch(() => time.isLive, (live) => { if (!live && tab.value === 'history') tab.value = 'firing' })
+const nameOf = (id: string): string => derivation.value?.topology.nodes.find((node) => node.id === id)?.name ?? id
+const silences = computed(() => allSilences.of(props.clusterId).filter(({ createdAtMs }) => createdAtMs <= (time.viewMs ?? Infinity)))
 
-const nameOf = (id: string): string => (id === CONSOLE ? t('alerts.console') : nodeName(id))
-const nodeName = (id: string): string => derivation.value?.topology.nodes.find((node) => node.id === id)?.name ?? id
-const lists = computed(() => alerts.lists.value)
-const tabs = computed(() => [
-  { id: 'firing', text: t('alerts.tabs.firing'), count: lists.value?.firing.length ?? 0 },
-  { id: 'pending', text: t('alerts.tabs.pending'), count: lists.value?.pending.length ?? 0 },
-  { id: 'silenced', text: t('alerts.tabs.silenced'), count: lists.value?.silenced.length ?? 0 },
-  ...(time.isLive ? [{ id: 'history', text: t('alerts.tabs.history') }] : []),
-  { id: 'rules', text: t('alerts.tabs.rules') },
-])
-const shown = computed<readonly { readonly id: string; readonly alerts: readonly AlertState[] }[]>(() => [
-  { id: 'firing', alerts: lists.value?.firing ?? [] },
-  { id: 'pending', alerts: lists.value?.pending ?? [] },
-  { id: 'silenced', alerts: lists.value?.silenced ?? [] },
-  { id: 'history', alerts: lists.value?.resolved ?? [] },
-])
+const view = ref<(typeof VIEWS)[number]>('open')
+const views = computed(() => {
+  const counts = { open: incidents.countOf(props.clusterId), past: 0, silences: silences.value.filter(({ untilMs }) => untilMs > time.atMs).length, rules: 0 }
+  return VIEWS.map((value) => ({ value, text: `${t(`incidents.views.${value}`)} ${counts[value] || ''}`.trim() }))
+})
+const chosen = shallowRef<{ readonly id: string } | null>(null)
+function choose(id: string): void {
+  view.value = 'open'
+  chosen.value = { id }
+}
+
+/** What the form begins with; null while no silence is being written. */
+const form = shallowRef<{ readonly members?: readonly string[]; readonly rule?: string | null; readonly planned?: boolean } | null>(null)
+const draft = shallowRef<Stretch | null>(null)
+let opener: HTMLElement | null = null
+function write(wanted: typeof form.value): void {
+  opener = document.activeElement?.closest('article') ?? (document.activeElement as HTMLElement | null)
+  form.value = wanted
+}
+function close(): void {
+  form.value = null
+  opener?.focus()
+}
+/** Where one rule is all of it, only that rule is offered: a silence for a certificate must not hide that its member dies. */
+function silence({ nodeIds, alertIds, cause }: Incident): void {
+  const codes = new Set(alerts.value.filter(({ id }) => alertIds.includes(id)).map(({ code }) => code))
+  write({ members: nodeIds, rule: codes.size === 1 && codes.has(cause) ? cause : null })
+}
+watch(() => time.isLive, () => (form.value = null))
+
+function follow({ incident: id, silence: wanted }: LocationQuery): void {
+  if (typeof id !== 'string') return
+  const incident = [...incidents.of(props.clusterId), ...lone.value].find((each) => each.id === id)
+  if (incident && incident.sinceMs > (time.viewMs ?? Infinity)) time.goLive()
+  if (incident && wanted !== undefined && time.isLive) silence(incident)
+  else choose(id)
+}
+follow(useRoute().query)
+// Also when the address stays the same: the second notification of an incident leads to the same card.
+onScopeDispose(useRouter().afterEach(({ query }) => follow(query)))
 </script>
 
 <template>
-  <div class="page">
-    <FailureNotice v-if="alerts.failure.value" :words="tellFailure(alerts.failure.value)" :title="t('alerts.unavailable')" />
-    <Tabs v-model="tab" :label="t('alerts.title')" :tabs="tabs">
-      <template v-for="list of shown" :key="list.id" #[list.id]>
-        <LoadingState v-if="lists === null && !alerts.failure.value" class="list" />
-        <EmptyState v-else-if="list.alerts.length === 0" :icon="list.id === 'silenced' ? BellOff : CheckCheck" :title="t(`alerts.empty.${list.id}`)" :text="t(`alerts.emptyHint.${list.id}`)" />
-        <div v-else class="list">
-          <AlertCard
-            v-for="alert of list.alerts" :key="alert.id" :alert="alert" :now-ms="time.atMs" :view-ms="time.viewMs" :name-of="nameOf" :busy="alerts.busy.value === alert.id"
-            @acknowledge="alerts.acknowledge(alert.id, $event)" @open="time.goTo"
-            @refill="(nodeId) => (asking = { kind: 'refill', nodeId })"
-          />
-        </div>
+  <div class="incidents">
+    <div class="bar">
+      <Segmented v-model="view" :label="t('incidents.title')" :options="views" @update:model-value="chosen = null" />
+      <template v-if="time.isLive">
+        <Button size="s" @press="write({})"><template #icon><BellOff :size="13" aria-hidden="true" /></template>{{ t('incidents.newSilence') }}</Button>
+        <Button size="s" @press="write({ planned: true })"><template #icon><CalendarClock :size="13" aria-hidden="true" /></template>{{ t('incidents.plan') }}</Button>
       </template>
-      <template #rules>
-        <div class="list">
-          <RuleTable :cluster-id="clusterId" />
-        </div>
-      </template>
-    </Tabs>
+    </div>
+    <FailureNotice v-if="failure" :words="tellFailure(failure)" :title="t('incidents.unavailable')" />
+    <Band v-if="view !== 'rules'" :incidents="[...open, ...past]" :silences="silences" :draft="form && draft" @choose="choose($event.id)" />
+    <div class="columns" :class="view">
+      <div class="column wide">
+        <RuleTable v-if="view === 'rules'" :cluster-id="clusterId" />
+        <SilenceList v-else-if="view === 'silences'" :cluster-id="clusterId" with-past />
+        <Cards
+          v-else-if="isRead || open.length + lone.length > 0" :key="view" v-model:chosen="chosen" :cluster-id="clusterId" :only-past="view === 'past'" :open="open" :lone="lone" :past="past"
+          :alerts="alerts" :name-of="nameOf" @silence="silence" @refill="asking = { kind: 'refill', nodeId: $event }"
+        />
+        <LoadingState v-else-if="!failure" />
+      </div>
+      <div v-if="form || view !== 'silences'" class="column">
+        <SilenceForm v-if="form" :key="JSON.stringify(form)" :cluster-id="clusterId" v-bind="form" @draft="draft = $event" @close="close" />
+        <Receivers v-if="view === 'rules'" :cluster-id="clusterId" />
+        <SilenceList v-else-if="view !== 'silences'" :cluster-id="clusterId" />
+      </div>
+    </div>
     <MemberDialog v-model="asking" :sandbox="sandbox" :cluster="info?.name ?? ''" :critical="info?.critical ?? false" :members="derivation?.topology.nodes ?? []" />
   </div>
 </template>
 
 <style scoped>
-.page { padding: var(--space-2) var(--space-4) var(--space-4); }
-.list { display: flex; flex-direction: column; gap: var(--space-2); padding-top: var(--space-3); }
+.incidents { position: relative; display: flex; flex-direction: column; gap: var(--space-3); min-height: 100%; padding: var(--space-2) var(--space-4) var(--space-3); }
+.bar { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2); }
+.bar > :deep(:first-child) { margin-right: auto; }
+.columns { display: flex; flex: 1; flex-wrap: wrap; gap: var(--space-3); }
+.column { display: flex; flex: 1 1 330px; flex-direction: column; gap: var(--space-3); min-width: 0; }
+.column > :last-child { flex-grow: 1; }
+.wide { flex: 6 1 520px; }
+.rules .wide { flex-basis: 860px; }
 </style>

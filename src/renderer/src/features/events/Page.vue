@@ -1,15 +1,17 @@
 <script setup lang="ts">
 /** Everything that happened to the cluster, newest first, up to the moment of the time bar. */
-import { computed, ref, shallowRef, useTemplateRef } from 'vue'
+import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useVirtualizer } from '@tanstack/vue-virtual'
 import { ArrowUp, History, SearchX } from 'lucide-vue-next'
 import { saveFile } from '../../bridge/desktop'
-import { useDerivation, useFailure, useFormat, useKeys, useTime, useToasts } from '../../composables'
+import { useDerivation, useFailure, useFormat, useIncidents, useKeys, useTime, useToasts } from '../../composables'
 import { Button, DropdownMenu, EmptyState, FailureNotice, LoadingState } from '../../ui'
 import EventRow from './EventRow.vue'
 import FilterBar from './FilterBar.vue'
-import { isFiltering, NO_FILTERS, startsDay, type Filters } from './model'
+import IncidentRow from './IncidentRow.vue'
+import { linesOf } from './lines'
+import { isFiltering, NO_FILTERS, toggled, type Filters } from './model'
 import { useEvents } from './useEvents'
 
 const props = defineProps<{ clusterId: string }>()
@@ -33,12 +35,16 @@ const heldMs = ref<number | null>(null)
 const untilMs = (): number | null => (time.viewMs === null ? null : Math.max(time.viewMs, heldMs.value ?? 0))
 const events = useEvents(props.clusterId, filters, untilMs, () => atTop.value && !paused.value)
 const rows = computed(() => events.list.value.rows)
+const incidents = useIncidents()
+void incidents.read(props.clusterId, 0, null)
+const foldedIds = shallowRef<readonly string[]>([])
+const lines = computed(() => linesOf(rows.value, incidents.of(props.clusterId), foldedIds.value))
 
 const virtual = useVirtualizer(computed(() => ({
-  count: rows.value.length, getScrollElement: () => scroller.value, estimateSize: () => ROW_PX, overscan: 12,
-  getItemKey: (index: number) => rows.value[index]?.id ?? index,
+  count: lines.value.length, getScrollElement: () => scroller.value, estimateSize: () => ROW_PX, overscan: 12,
+  getItemKey: (index: number) => lines.value[index]?.key ?? index,
 })))
-const items = computed(() => virtual.value.getVirtualItems())
+const items = computed(() => virtual.value.getVirtualItems().map((item) => ({ ...item, line: lines.value[item.index] })))
 /** The newest row at or before the moment shown. */
 const currentId = computed(() => (time.viewMs === null ? null : (rows.value.find((row) => row.atMs <= (time.viewMs ?? 0))?.id ?? null)))
 
@@ -48,6 +54,8 @@ function onScroll(): void {
   atTop.value = element.scrollTop < ROW_PX
   if (element.scrollHeight - element.scrollTop - element.clientHeight < NEAR_END_ROWS * ROW_PX) void events.more()
 }
+// Folding may leave too few lines to scroll.
+watch([foldedIds, rows], () => foldedIds.value.length > 0 && onScroll(), { flush: 'post' })
 function open(atMs: number): void {
   heldMs.value = Math.max(heldMs.value ?? 0, rows.value[0]?.atMs ?? atMs)
   time.goTo(atMs)
@@ -71,7 +79,7 @@ function onKey(event: KeyboardEvent): void {
   event.preventDefault()
   event.stopPropagation()
   const from = (document.activeElement as HTMLElement | null)?.closest<HTMLElement>('[data-index]')?.dataset['index']
-  const next = Math.min(rows.value.length - 1, Math.max(0, from === undefined ? 0 : Number(from) + step))
+  const next = Math.min(lines.value.length - 1, Math.max(0, from === undefined ? 0 : Number(from) + step))
   virtual.value.scrollToIndex(next)
   requestAnimationFrame(() => scroller.value?.querySelector<HTMLElement>(`[data-index="${next}"] button`)?.focus())
 }
@@ -103,8 +111,9 @@ useKeys(() => t('events.title'), () => [
     <EmptyState v-else-if="rows.length === 0 && !events.failure.value" :icon="History" :title="t('events.none')" :text="t('events.noneHint')" />
     <div v-else ref="scroller" class="scroller" role="region" tabindex="-1" :aria-label="t('events.title')" @scroll.passive="onScroll" @keydown="onKey">
       <ul class="rows" :style="{ height: `${virtual.getTotalSize()}px` }">
-        <li v-for="item of items" :key="String(item.key)" class="row" :data-index="item.index" :aria-setsize="rows.length" :aria-posinset="item.index + 1" :style="{ transform: `translateY(${item.start}px)` }">
-          <EventRow v-if="rows[item.index]" :event="rows[item.index]!" :name="nameOf(rows[item.index]!.nodeId)" :day="startsDay(rows, item.index)" :current="rows[item.index]!.id === currentId" @open="open" />
+        <li v-for="{ line, ...item } of items" :key="String(item.key)" class="row" :class="line?.incident?.need" :data-index="item.index" :aria-setsize="lines.length" :aria-posinset="item.index + 1" :style="{ transform: `translateY(${item.start}px)` }">
+          <EventRow v-if="line?.event" :event="line.event" :name="nameOf(line.event.nodeId)" :day="line.day" :current="line.event.id === currentId" @open="open" />
+          <IncidentRow v-else-if="line" :incident="line.incident" :view-ms="time.viewMs" :folded="foldedIds.includes(line.incident.id)" @toggle="foldedIds = toggled(foldedIds, $event)" />
         </li>
       </ul>
       <p v-if="events.list.value.more" class="end">{{ t('page.loading') }}</p>
@@ -121,6 +130,8 @@ useKeys(() => t('events.title'), () => [
 .scroller { flex: 1; min-height: 0; overflow-y: auto; overflow-anchor: none; }
 .rows { position: relative; }
 .row { position: absolute; inset: 0 0 auto; }
+.needs-you, .watch { background: var(--surface-2); box-shadow: inset 3px 0 var(--state-risk); }
+.needs-you { box-shadow: inset 3px 0 var(--state-lost); }
 .waiting { position: absolute; z-index: 1; left: 50%; bottom: var(--space-4); transform: translateX(-50%); }
 .end { padding: var(--space-2); text-align: center; font-size: var(--text-s); color: var(--text-3); }
 </style>

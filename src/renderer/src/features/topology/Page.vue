@@ -13,7 +13,9 @@ import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
 import { drawingKindOf } from '../../ui/drawing/layout'
 import LinkDetail from './LinkDetail.vue'
 import Legend from './Legend.vue'
+import MemberTable from './MemberTable.vue'
 import NodeDetail from './NodeDetail.vue'
+import SideColumn from './SideColumn.vue'
 import TopologyTables from './TopologyTables.vue'
 import { useElectionPulse } from './useElectionPulse'
 import { useTopologyActions } from './useTopologyActions'
@@ -114,6 +116,9 @@ useKeys(() => t('topology.title'), () => [
         <Legend class="legend" :glyphs="nodes.map((node) => node.glyph)" :has-links="measured" :has-follows="follows.length > 0" />
       </div>
     </ContextMenu>
+    <SideColumn v-if="drawerTitle === null" class="side" :cluster-id="clusterId" :observations="moment?.observations ?? []" :name-of="nameOf" @refill="actions.asking.value = { kind: 'refill', nodeId: $event }">
+      <MemberTable v-if="derivation && view === 'drawing'" :nodes="nodes" :derivation="derivation" :observations="moment?.observations ?? []" @select="selectNode" @all="view = 'tables'" />
+    </SideColumn>
     <MemberDialog v-model="actions.asking.value" :sandbox="sandbox" :cluster="clusters.byId(clusterId)?.name ?? ''" :critical="clusters.byId(clusterId)?.critical ?? false" :members="topology.nodes" />
     <Teleport v-if="drawerTitle !== null" defer :to="DRAWER_TARGET">
       <NodeDetail
@@ -131,7 +136,9 @@ useKeys(() => t('topology.title'), () => [
 </template>
 
 <style scoped>
-.topology { display: flex; flex-direction: column; height: 100%; min-height: 232px; }
+.topology { display: grid; grid-template: 'bar side' auto 'notice side' auto 'view side' minmax(180px, 1fr) 'below below' auto / minmax(0, 1fr) auto; height: 100%; }
+.stage, .tables { grid-area: view; }
+.side { grid-area: side; width: clamp(380px, 28vw, 460px); margin: var(--space-2) var(--space-4) var(--space-3) 0; contain: size; }
 .bar { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2); padding: var(--space-2) var(--space-4); }
 .pad { padding: var(--space-4); }
 .stage { display: flex; flex-direction: column; flex: 1; min-height: 180px; overflow: hidden; }
@@ -140,4 +147,8 @@ useKeys(() => t('topology.title'), () => [
 .legend { padding: var(--space-1) var(--space-4) var(--space-3); }
 .zoom { display: flex; gap: var(--space-1); margin-left: auto; }
 @media (max-height: 520px) { .legend { display: none; } }
+@media (max-width: 860px) {
+  .topology { grid-template: 'bar' 'notice' 'view' 380px 'side' 'below' / minmax(0, 1fr); height: auto; }
+  .side { width: auto; margin-left: var(--space-4); contain: none; }
+}
 </style>

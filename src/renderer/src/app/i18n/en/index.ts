@@ -4,6 +4,7 @@ import { ENGLISH_WORDS } from '../../../ui'
 import alerting from './alerting'
 import failures from './failures'
 import hosts from './hosts'
+import incidents from './incidents'
 import member from './member'
 import cockpit from './cockpit'
 import options from './options'
@@ -12,4 +13,4 @@ import screens from './screens'
 import shell from './shell'
 import simulator from './simulator'
 
-export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...simulator, failures, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }
+export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...incidents, ...simulator, failures, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }

@@ -79,15 +79,7 @@ export default {
     choose: 'Followers with a chart, at most {count}:', historyUnavailable: 'Recorded lag cannot be read', hint: 'Charts show the peak of each interval. A gap means that nothing was measured. Arrow keys read a chart, Enter goes to that moment.',
   },
   alerts: {
-    title: 'Alerts', tabs: { firing: 'Firing', pending: 'Pending', silenced: 'Silenced', history: 'History', rules: 'Rules' }, unavailable: 'Alerts cannot be read',
-    empty: { firing: 'No alert is firing', pending: 'Nothing is pending', silenced: 'No alert is silenced', history: 'No alert was resolved in the last 7 days' },
-    emptyHint: { firing: 'Conditions are checked with every answer of a member.', pending: 'A condition stands here until it has held long enough to fire.', silenced: 'A silenced alert stays here until its time is over.', history: 'Resolved alerts are listed here, newest first.' },
-    severity: { info: 'info', warning: 'warning', critical: 'critical' }, phase: { pending: 'pending', firing: 'firing', resolved: 'resolved' },
-    since: 'since {when}', held: '{when}, for {span}', by: 'reported by {names}', console: 'this console', cause: 'Likely cause', advice: 'What to do', acknowledge: 'Acknowledge', acknowledged: 'acknowledged', note: 'Note',
-    notePlaceholder: 'A note for others (optional)', silence: 'Silence', silenceFor: 'for {span}', silenced: 'silenced', unsilence: 'End the silence', until: 'until {when}', openMoment: 'Open the moment',
-    failed: { acknowledge: 'The alert was not acknowledged', silence: 'The alert was not silenced', unsilence: 'The silence was not ended', rule: 'The rule was not changed' },
-    rules: 'Rules', entries: 'entries', days: 'days', changes: 'changes', rulesHint: 'Rules hold for all clusters. A change is saved at once.',
-    columns: { condition: 'Condition', enabled: 'On', limit: 'Limit', pendingFor: 'Fires after', resolveAfter: 'Resolves after', notify: 'Notify' },
+    severity: { info: 'info', warning: 'warning', critical: 'critical' },
     codes: {
       'leader-changes': 'Frequent leader changes', 'slow-disk': 'Slow disk', quota: 'Running out of space', 'certificate-expiry': 'Certificate expires', 'clock-offset': 'Clock of a member is off',
       'node-failed': 'Node failed', 'member-damaged': 'Member damaged', 'data-lost': 'Data lost', 'link-failed': 'Link failed', 'high-latency': 'High latency', 'low-availability': 'Low availability', 'no-leader': 'No leader', 'members-disagree': 'Members disagree',

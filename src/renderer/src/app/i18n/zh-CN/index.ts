@@ -2,6 +2,7 @@ import consoleSentences from './console-sentences'
 import alerting from './alerting'
 import failures from './failures'
 import hosts from './hosts'
+import incidents from './incidents'
 import member from './member'
 import cockpit from './cockpit'
 import options from './options'
@@ -12,4 +13,4 @@ import shell from './shell'
 import simulator from './simulator'
 import ui from './ui'
 
-export default { ui, shell, ...screens, ...pages, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...simulator, failures, sentences: { ...sentences, ...consoleSentences } }
+export default { ui, shell, ...screens, ...pages, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...incidents, ...simulator, failures, sentences: { ...sentences, ...consoleSentences } }

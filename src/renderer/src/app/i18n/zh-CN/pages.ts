@@ -82,15 +82,7 @@ export default {
     choose: '显示图表的跟随者，最多 {count} 个：', historyUnavailable: '无法读取复制延迟的记录', hint: '图表显示每个区间的峰值。空缺表示没有测量。方向键读取数值，回车键跳到该时刻。',
   },
   alerts: {
-    title: '告警', tabs: { firing: '触发中', pending: '待定', silenced: '已静默', history: '历史', rules: '规则' }, unavailable: '无法读取告警',
-    empty: { firing: '没有触发中的告警', pending: '没有待定的告警', silenced: '没有已静默的告警', history: '最近 7 天没有已解除的告警' },
-    emptyHint: { firing: '每收到一次成员应答都会检查各项条件。', pending: '条件持续足够久之前会停留在这里。', silenced: '已静默的告警在期满前会停留在这里。', history: '已解除的告警列在这里，最新的在前。' },
-    severity: { info: '信息', warning: '警告', critical: '严重' }, phase: { pending: '待定', firing: '触发中', resolved: '已解除' },
-    since: '始于 {when}', held: '{when}，持续 {span}', by: '依据 {names} 的陈述', console: '本控制台', cause: '可能原因', advice: '处理建议', acknowledge: '确认', acknowledged: '已确认', note: '备注',
-    notePlaceholder: '给他人的备注（可选）', silence: '静默', silenceFor: '{span}', silenced: '已静默', unsilence: '结束静默', until: '至 {when}', openMoment: '打开该时刻',
-    failed: { acknowledge: '告警未能确认', silence: '告警未能静默', unsilence: '静默未能结束', rule: '规则未能更改' },
-    rules: '规则', entries: '条', days: '天', changes: '次', rulesHint: '规则适用于所有集群，更改立即保存。',
-    columns: { condition: '条件', enabled: '启用', limit: '阈值', pendingFor: '持续多久触发', resolveAfter: '消失多久解除', notify: '通知' },
+    severity: { info: '信息', warning: '警告', critical: '严重' },
     codes: {
       'leader-changes': '领导者频繁更换', 'slow-disk': '磁盘缓慢', quota: '空间即将用尽', 'certificate-expiry': '证书即将到期', 'clock-offset': '成员时钟偏差',
       'node-failed': '节点故障', 'member-damaged': '成员数据损坏', 'data-lost': '数据丢失', 'link-failed': '链路故障', 'high-latency': '高延迟', 'low-availability': '可用性低', 'no-leader': '没有领导者', 'members-disagree': '成员意见不一',

@@ -1,0 +1,20 @@
+export default {
+  incidents: {
+    title: 'Incidents', unavailable: 'Incidents cannot be read', views: { open: 'Open', past: 'Past', silences: 'Silences', rules: 'Rules' },
+    standing: { 'needs-you': 'Needs you', watch: 'Watch', silenced: 'Silenced', over: 'Over' },
+    openFor: 'open for {span}', openThen: 'open at the moment shown', overAt: 'over at {when} · lasted {span}', seen: 'seen {when}', silentUntil: 'silent until {when}',
+    cause: 'Likely cause', advice: 'What to do', openMoment: 'Open the moment', copy: 'Copy the report', silence: 'Silence…', newSilence: 'New silence…', plan: 'Plan maintenance…',
+    acknowledge: 'Acknowledge', notAcknowledged: 'The incident was not acknowledged', note: 'Note', noteHint: 'A note for others (optional)',
+    course: 'How it went', parts: 'Part of this: {list}', comma: ', ', leftOut: 'And {count} more, in the list of events.',
+    counts: { alert: '{n} alert | {n} alerts', election: '{n} election | {n} elections', link: '{n} link change | {n} link changes' },
+    alert: { firing: 'firing', silenced: 'silenced', resolved: 'resolved' }, by: 'reported by {names}', console: 'this console',
+    nothingOpen: 'Nothing open', nothingOpenSince: 'Nothing open since {when}', nothingHint: 'Each disturbance gets one card here: what happened, what it cost, what to do.',
+    nonePast: 'No past incident is recorded', earlier: 'Earlier', more: 'Show more', gone: 'The incident that was asked for is not among those of this time.',
+    lone: 'Alerts that are part of no incident', pending: 'Pending: not yet long enough to fire', all: 'All incidents', alsoOpen: 'Also open', openCard: 'Open the card',
+    band: { label: 'Incidents, silences and maintenance over time', maintenance: 'Maintenance', now: 'now', shown: 'shown', until: '{what} · until {when}', draft: 'not set yet' },
+    week: 'The last 7 days',
+    members: { label: 'Members in short', behind: 'Behind', flush: 'Flush p99', more: 'All {count} members' },
+    coming: { title: 'What is coming', maintenance: 'Maintenance: {reason}', silence: 'A silence ends: {reason}', certificate: 'The first certificate ends, of {name}', full: 'The database of {name} is full', none: 'No maintenance is planned.' },
+    report: { fact: '{name}: {text}', cluster: 'Cluster', began: 'Began', ended: 'Ended', lasts: 'not yet', leaderless: 'Without a leader' },
+  },
+}

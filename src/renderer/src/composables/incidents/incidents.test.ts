@@ -1,0 +1,74 @@
+import { createPinia, disposePinia } from 'pinia'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { createApp } from 'vue'
+import type { AlertState } from '../../../../contract/health'
+import type { Incident, IncidentPart } from '../../../../contract/incidents'
+import { createConsoleClient } from '../../../../wire/client'
+import { createFakeConsole } from '../../bridge/fake/serve'
+import { provideConsole } from '../connection/console'
+import { useTime } from '../time/time'
+import { useIncidents } from './incidents'
+import { listsAt, loneAlerts, visibleAtMs } from './model'
+import { reportOf } from './report'
+
+const part = (atMs: number, kind: IncidentPart['kind'], key: string): IncidentPart => ({ atMs, kind, sentence: { key, parameters: {} } })
+const incident = (given: Partial<Incident>): Incident => ({
+  id: 'a', clusterId: 'c', sinceMs: 1_000, untilMs: null, need: 'watch', cause: 'killed', nodeIds: [], faultIds: [], alertIds: [], what: [], likelyCause: 'why', advice: 'do', isSilenced: false,
+  cost: { leaderlessMs: 0, leaderlessSinceMs: null, requests: null }, parts: [], counts: { fault: 0, member: 0, election: 0, link: 0, alert: 0, unseen: 0 }, ...given,
+})
+const ids = (incidents: readonly Incident[]): string[] => incidents.map(({ id }) => id)
+
+describe('incidents at a moment', () => {
+  const night = [incident({ id: 'quiet', need: 'needs-you', isSilenced: true }), incident({ id: 'late', sinceMs: 9_000 }), incident({ id: 'worst', need: 'needs-you', untilMs: 5_000 })]
+
+  it('are those of that moment, the worst first and the silenced last', () => {
+    expect(Object.values(listsAt(night, 2_000)).map(ids)).toEqual([['worst', 'quiet'], []])
+    expect(Object.values(listsAt(night, null)).map(ids)).toEqual([['late', 'quiet'], ['worst']])
+  })
+
+  it('open where all that failed together is seen to be down, before any of it is back', () => {
+    const parts = [part(1_000, 'fault', 'kill'), part(1_100, 'link', 'cut'), part(1_300, 'member', 'down'), part(1_800, 'member', 'down'), part(2_000, 'member', 'up'), part(9_000, 'member', 'down')]
+    expect(visibleAtMs(incident({ parts }))).toBe(1_800)
+    expect(visibleAtMs(incident({ untilMs: 1_200 }))).toBe(1_200)
+  })
+
+  it('hide no alert that fired', () => {
+    const alerts = [{ id: 'folded', firedAtMs: 1 }, { id: 'lone', firedAtMs: 1 }, { id: 'pending', firedAtMs: null }] as AlertState[]
+    expect(ids(loneAlerts(alerts, [incident({ alertIds: ['folded'] })]))).toEqual(['lone'])
+  })
+})
+
+it('the report lets no member write Markdown', () => {
+  const hostile = part(1_000, 'member', '- ![x](https://a.example)\n\n# <b>`\u001b\u202e')
+  const words = { t: (key: string, values: object) => Object.values(values).join(': ') || key, say: ({ key }: { key: string }) => key, span: String, clock: String, dated: String }
+  const report = reportOf(incident({ what: [hostile.sentence, hostile.sentence], parts: [hostile] }), { name: hostile.sentence.key, engine: 'e' }, words)
+  expect(report.split('\\- !\\[x\\](https\\://a.example) \\# \\<b\\>\\`')).toHaveLength(5)
+  expect(report).not.toContain('\u001b')
+})
+
+it('the store learns what ended while it had no connection, counts for the moment shown, and forgets a removed cluster', async () => {
+  vi.useFakeTimers()
+  const fake = createFakeConsole('one', false)
+  const client = createConsoleClient(fake.connector)
+  const pinia = createPinia()
+  onTestFinished(() => {
+    disposePinia(pinia)
+    client.close()
+    vi.useRealTimers()
+  })
+  provideConsole(createApp({}).use(pinia), client)
+  const store = useIncidents(pinia)
+  const after = async (call: Promise<unknown>, then: () => void): Promise<void> => {
+    await Promise.all([call, vi.advanceTimersByTimeAsync(100)])
+    then()
+    await vi.advanceTimersByTimeAsync(1_000)
+  }
+  await after(client.call('sandbox.node', { clusterId: 'local', nodeId: 'n1', action: 'kill' }), () => fake.tick())
+  expect(store.countOf('local')).toBe(1)
+  await after(client.call('sandbox.node', { clusterId: 'local', nodeId: 'n1', action: 'start' }), () => fake.drop())
+  expect([store.countOf('local'), store.all.length]).toEqual([0, 1])
+  useTime(pinia).goTo(Date.now() - 1_500)
+  expect(store.countOf('local')).toBe(1)
+  await after(client.call('sandbox.delete', { clusterId: 'local', name: 'Local cluster' }), () => fake.tick())
+  expect(store.all).toEqual([])
+})

@@ -1,0 +1,34 @@
+<script setup lang="ts">
+/** The line above the events of an incident: it folds them, and leads to the card. */
+import { useI18n } from 'vue-i18n'
+import { ChevronRight } from 'lucide-vue-next'
+import type { Incident } from '../../../../contract/incidents'
+import IncidentMark from '../../composables/incidents/IncidentMark.vue'
+import { standingOf } from '../../composables/incidents/model'
+import { cardRoute, useIncidentWords } from '../../composables/incidents/useIncidentWords'
+
+defineProps<{ incident: Incident; viewMs: number | null; folded: boolean }>()
+const emit = defineEmits<{ toggle: [incidentId: string] }>()
+const { t } = useI18n()
+const words = useIncidentWords()
+</script>
+
+<template>
+  <div class="incident">
+    <button type="button" :aria-expanded="!folded" @click="emit('toggle', incident.id)">
+      <ChevronRight :size="13" aria-hidden="true" />
+      <IncidentMark :standing="standingOf(incident, viewMs === null ? null : Math.max(viewMs, incident.sinceMs))" />
+      <span class="said">{{ words.line(incident) }}</span>
+    </button>
+    <RouterLink :to="cardRoute(incident)">{{ t('incidents.openCard') }}</RouterLink>
+  </div>
+</template>
+
+<style scoped>
+.incident { display: flex; align-items: center; height: 30px; padding-right: var(--space-4); border-block: 1px solid var(--line); white-space: nowrap; }
+button { display: flex; flex: 1; align-items: center; gap: var(--space-2); min-width: 0; height: 100%; padding: 0 var(--space-4); border: 0; background: none; font-weight: var(--weight-strong); }
+button:focus-visible { outline-offset: -2px; }
+[aria-expanded='true'] > svg { rotate: 90deg; }
+.said { overflow: hidden; text-overflow: ellipsis; }
+a { font-size: var(--text-s); }
+</style>

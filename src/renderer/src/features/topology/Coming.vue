@@ -1,0 +1,41 @@
+<script setup lang="ts">
+/** What lies ahead of the moment shown, the nearest first. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { isUnknown, vitalOf, type NodeObservation } from '../../../../core/observation'
+import { useFormat, useSilences, useTime } from '../../composables'
+import { Panel } from '../../ui'
+
+const props = defineProps<{ clusterId: string; observations: readonly NodeObservation[]; nameOf: (id: string) => string }>()
+const LINES_MAX = 5
+const DAY_MS = 86_400_000
+const { t, locale } = useI18n()
+const time = useTime()
+const format = useFormat()
+const silences = useSilences()
+const soonest = <Line extends { atMs: number }>(lines: readonly Line[], count: number): Line[] => lines.filter(({ atMs }) => atMs > time.atMs).sort((one, other) => one.atMs - other.atMs).slice(0, count)
+
+const planned = computed(() => silences.standing(props.clusterId, time.atMs).filter(({ createdAtMs }) => createdAtMs <= time.atMs).map(({ fromMs, untilMs, reason }) =>
+  (fromMs > time.atMs ? { atMs: fromMs, text: t('incidents.coming.maintenance', { reason }) } : { atMs: untilMs, text: t('incidents.coming.silence', { reason }) })))
+const certificates = computed(() => props.observations.flatMap((said) => {
+  const atMs = vitalOf(said, 'certificate-ends-at')
+  return isUnknown(atMs) ? [] : [{ atMs, text: t('incidents.coming.certificate', { name: props.nameOf(said.nodeId) }) }]
+}))
+const lines = computed(() => soonest([...planned.value, ...soonest(certificates.value, 1)], LINES_MAX))
+const when = (atMs: number): string => new Date(atMs).toLocaleString(locale.value, atMs - time.atMs < DAY_MS ? { timeStyle: 'short', hourCycle: 'h23' } : { dateStyle: 'medium' })
+</script>
+
+<template>
+  <Panel :heading="t('incidents.coming.title')">
+    <ul>
+      <li v-for="({ atMs, text }, at) of lines" :key="at"><time class="faint">{{ when(atMs) }}</time><span>{{ text }}</span><small class="tabular">{{ format.duration(atMs - time.atMs) }}</small></li>
+      <li v-if="planned.length === 0" class="faint">{{ t('incidents.coming.none') }}</li>
+    </ul>
+  </Panel>
+</template>
+
+<style scoped>
+ul { display: grid; gap: var(--space-2); }
+li { display: flex; align-items: baseline; gap: var(--space-3); }
+span { flex: 1; overflow-wrap: anywhere; }
+</style>

@@ -1,0 +1,73 @@
+/** Pictures of every page, to be looked at: `npm run pictures`. `PAGES=topology,alerts` takes only those. */
+import type { Page } from '@playwright/test'
+import { pagesOf } from '../../src/renderer/src/app/cluster-pages'
+import { expect, screenshotPath, test } from './support'
+import { chooseLanguage, goTo, leaderOf, openCluster, sentence, startLoad, startLocalCluster, type Language } from './support/story'
+
+const SIZES = [{ width: 1440, height: 900 }, { width: 1024, height: 700 }, { width: 1920, height: 1080 }] as const
+const STATES = ['healthy', 'disturbed', 'stopped'] as const
+const LOOKS = [['en', 'light'], ['zh-CN', 'dark'], ['en', 'dark'], ['zh-CN', 'light']] as const satisfies readonly (readonly [Language, string])[]
+/** Pages that look the same in every state: each state takes them in one of the sizes. */
+const STATELESS = ['welcome', 'attach', 'take-up', 'hosts', 'settings', 'simulator']
+const INCIDENT_VIEWS = ['past', 'silences', 'rules']
+const wanted = process.env['PAGES']?.split(',')
+
+async function picture(page: Page, name: string): Promise<void> {
+  await expect(page.locator('main [aria-busy="true"]')).toHaveCount(0)
+  await page.mouse.move(0, 0)
+  await page.screenshot({ path: screenshotPath(name), animations: 'disabled' })
+}
+
+/** Goes to a page, and waits until the one before has left. */
+async function visit(page: Page, path: string): Promise<void> {
+  if (page.url().endsWith(`#${path}`)) return
+  const before = await page.locator('main > *, main .frame > .content > *').last().elementHandle()
+  await page.evaluate((hash) => { location.hash = hash }, `#${path}`)
+  await before?.waitForElementState('hidden')
+  if (path === '/simulator') await page.locator('main output').first().waitFor()
+}
+
+/** Each state in each size, while languages and themes take turns. */
+async function picturesOf(page: Page, base: string, state: (typeof STATES)[number]): Promise<void> {
+  const turn = STATES.indexOf(state)
+  for (const [at, size] of SIZES.entries()) {
+    const [language, colorScheme] = LOOKS[(2 * turn + at) % LOOKS.length] ?? LOOKS[0]
+    const look = `${state}-${size.width}-${colorScheme}-${language}`
+    const hasAll = at === turn
+    await chooseLanguage(page, language)
+    await page.setViewportSize(size)
+    await page.emulateMedia({ colorScheme })
+    for (const path of ['/', ...pagesOf({ isManaged: true }).map((name) => `${base}/${name}`), ...(hasAll ? STATELESS.map((name) => `/${name}`) : [])]) {
+      const name = path.split('/').at(-1) || 'overview'
+      if (wanted?.includes(name) === false) continue
+      await visit(page, path)
+      await picture(page, `${name}-${look}`)
+      for (const [index, view] of name === 'alerts' && hasAll ? INCIDENT_VIEWS.entries() : []) {
+        await page.getByRole('main').getByRole('radio').nth(index + 1).click()
+        await picture(page, `${name}-${view}-${look}`)
+      }
+    }
+  }
+  await chooseLanguage(page, 'en')
+  await openCluster(page, 'Local cluster')
+  await goTo(page, 'Lab')
+}
+
+test('every page: healthy, disturbed and stopped', { tag: '@pictures' }, async ({ quorate: { page, complaints } }) => {
+  test.setTimeout(900_000)
+  await startLocalCluster(page)
+  const base = /#(\/clusters\/[^/]+)/.exec(page.url())?.[1] ?? ''
+  await goTo(page, 'Lab')
+  await startLoad(page)
+  await picturesOf(page, base, 'healthy')
+
+  await page.getByRole('group', { name: `Actions on ${await leaderOf(page)}` }).getByRole('button', { name: 'Kill' }).click()
+  await goTo(page, 'Incidents')
+  await expect(page.getByRole('article', { name: 'was killed' })).toContainText('firing')
+  await picturesOf(page, base, 'disturbed')
+
+  await page.getByRole('button', { name: 'Stop the cluster' }).click()
+  await expect(sentence(page)).toHaveText(/^Stopped/, { timeout: 30_000 })
+  await picturesOf(page, base, 'stopped')
+  expect(complaints).toEqual([])
+})
