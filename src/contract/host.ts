@@ -14,7 +14,7 @@ export type ToHost =
   | { readonly kind: 'stopped' }
 
 export type FromHost =
-  | { readonly kind: 'configure'; readonly dataDirectory: string; readonly version: string; readonly nativeBinding: string | null; readonly firstCluster: boolean }
+  | { readonly kind: 'configure'; readonly dataDirectory: string; readonly version: string; readonly locale: string; readonly nativeBinding: string | null; readonly firstCluster: boolean }
   /** Comes with one MessagePort: a window's end of the console contract. */
   | { readonly kind: 'client' }
   /** Comes with one MessagePort to the agent, over which ToAgent and FromAgent travel. */

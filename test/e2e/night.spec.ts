@@ -28,7 +28,7 @@ test('the leader is killed at night: one notification, one card, the moment and 
   const copied = () => app.evaluate(({ clipboard }) => clipboard.readText())
   await startLocalCluster(page)
   const leader = await leaderOf(page)
-  const killed = `${leader} was killed.`
+  const killed = `${leader} was killed in the Lab.`
   await goTo(page, 'Lab')
   const lab = new URL(page.url()).hash.replace(/\w+$/, 'lab')
   await page.getByRole('group', { name: `Actions on ${leader}` }).getByRole('button', { name: 'Kill' }).click()
@@ -54,9 +54,9 @@ test('the leader is killed at night: one notification, one card, the moment and 
   await chooseLanguage(page, 'zh-CN')
   await page.evaluate((hash) => { location.hash = hash }, lab)
   await page.getByRole('group', { name: leader }).getByRole('button', { name: '启动', exact: true }).click()
-  await expect.poll(notifications.bodies, { timeout: 45_000 }).toEqual([expect.any(String), expect.stringMatching(`结束.*${leader} 被`)])
+  await expect.poll(notifications.bodies, { timeout: 45_000 }).toEqual([expect.any(String), expect.stringMatching(`结束.*${leader} 在实验室`)])
   await notifications.pressLast()
-  const past = page.getByRole('article', { name: `${leader} 被` })
+  const past = page.getByRole('article', { name: `${leader} 在实验室` })
   await expect(past).toBeFocused()
   await past.getByRole('button', { name: '复制报告' }).click()
   await expect.poll(copied).toMatch(/\*\*结束\*\*：\d{4}年[^]+## 经过/)

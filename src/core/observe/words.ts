@@ -228,13 +228,15 @@ export const ENGLISH = {
   'notice.history.no-database': 'The database module cannot be loaded here: history is not being recorded.',
 } satisfies Readonly<Record<SentenceKey, string>>
 
+const UNITS = { ms: 'ms', s: 's', min: 'min', h: 'h', d: 'd' }
+
 /** "340 ms", "12 s", "2 min", "5 h", "3 d": one unit, rounded down, as one says it. */
-export function durationInWords(ms: number): string {
-  if (ms < 1_000) return `${Math.max(0, Math.round(ms))} ms`
-  if (ms < 120_000) return `${Math.floor(ms / 1_000)} s`
-  if (ms < 2 * 3_600_000) return `${Math.floor(ms / 60_000)} min`
-  if (ms < 48 * 3_600_000) return `${Math.floor(ms / 3_600_000)} h`
-  return `${Math.floor(ms / 86_400_000)} d`
+export function durationInWords(ms: number, units = UNITS): string {
+  if (ms < 1_000) return `${Math.max(0, Math.round(ms))} ${units.ms}`
+  if (ms < 120_000) return `${Math.floor(ms / 1_000)} ${units.s}`
+  if (ms < 2 * 3_600_000) return `${Math.floor(ms / 60_000)} ${units.min}`
+  if (ms < 48 * 3_600_000) return `${Math.floor(ms / 3_600_000)} ${units.h}`
+  return `${Math.floor(ms / 86_400_000)} ${units.d}`
 }
 
 /** "11:36:48", in the time zone of the reader. */
@@ -248,12 +250,12 @@ export const counted = (parameters: Parameters): number | undefined => COUNTED.m
 const hasWords = (key: string): key is SentenceKey => Object.hasOwn(ENGLISH, key)
 
 /**
- * The sentence in English. `further` holds templates of sentences that are not of this folder. A key that nobody knows comes
+ * The sentence in English. `further` holds templates of sentences that are not of this folder, or of another language. A key that nobody knows comes
  * back as it is, with its parameters, rather than as nothing.
  */
-export function say({ key, parameters, rest }: Sentence, further: Readonly<Record<string, string>> = {}): string {
-  if (rest !== undefined) return [{ key, parameters }, ...rest].map((each) => say(each, further)).join(' ')
-  const words: string | undefined = hasWords(key) ? ENGLISH[key] : Object.hasOwn(further, key) ? further[key] : undefined
+export function say({ key, parameters, rest }: Sentence, further: Readonly<Record<string, string>> = {}, units = UNITS): string {
+  if (rest !== undefined) return [{ key, parameters }, ...rest].map((each) => say(each, further, units)).join(' ')
+  const words: string | undefined = Object.hasOwn(further, key) ? further[key] : hasWords(key) ? ENGLISH[key] : undefined
   if (words === undefined) {
     const told = Object.entries(parameters).map(([name, value]) => `${name}: ${value}`)
     return told.length === 0 ? key : `${key} (${told.join(', ')})`
@@ -264,9 +266,9 @@ export function say({ key, parameters, rest }: Sentence, further: Readonly<Recor
     .replaceAll(/\{(\w+)\}/g, (_match, name: string) => {
       const value = parameters[name]
       if (value === undefined) return ''
-      if (name.endsWith('Key') && typeof value === 'string') return say({ key: value, parameters }, further)
+      if (name.endsWith('Key') && typeof value === 'string') return say({ key: value, parameters }, further, units)
       if (name.endsWith('AtMs') && typeof value === 'number') return timeInWords(value)
-      return name.endsWith('Ms') && typeof value === 'number' ? durationInWords(value) : String(value)
+      return name.endsWith('Ms') && typeof value === 'number' ? durationInWords(value, units) : String(value)
     })
     .replaceAll(/ +(?=[ .;,])/g, '')
 }

@@ -20,6 +20,8 @@ export interface ConsoleOptions {
   /** Everything is kept in here; made if it is not there. */
   readonly dataDirectory: string
   readonly version: string
+  /** The language of the system, for notifications. English if left out. */
+  readonly locale?: string
   readonly transport: 'desktop' | 'loopback'
   /** How agents are started on this machine. */
   readonly forkAgent: ForkAgent

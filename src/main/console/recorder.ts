@@ -1,7 +1,6 @@
 /** What is recorded and what is made of it: history and health, fed with everything that settles. */
 import path from 'node:path'
 import type { ClusterInfo } from '../../contract/clusters'
-import { CONSOLE_SENTENCES } from '../../contract/console-sentences'
 import type { AlertState, healthContract } from '../../contract/health'
 import type { historyContract } from '../../contract/history'
 import { HOSTS_HISTORY } from '../../contract/hosts'
@@ -11,7 +10,7 @@ import type { silencesContract } from '../../contract/silences'
 import type { Settings } from '../../contract/system'
 import { shareOf, type HostFigures } from '../../core/host'
 import { isUnknown, type Measured } from '../../core/observation'
-import { hostIssuesOf, samplesOfLag, say, type HostWord, type Sample, type Sentence } from '../../core/observe'
+import { hostIssuesOf, samplesOfLag, type HostWord, type Sample, type Sentence } from '../../core/observe'
 import type { Handlers } from '../../wire/handlers'
 import { Backfill, type BackfillOptions } from './backfill'
 import { recordedEvent, type NewEvent } from './events'
@@ -19,6 +18,7 @@ import { Health, Receivers, type AlertPersistence, type AlertTransition, type Ke
 import { historyHandlers, openHistory, type History } from './history'
 import { Incidents, type Scene } from './incidents'
 import type { Settled } from './live'
+import { notificationText } from './notification'
 import type { ConsoleOptions } from './options'
 import type { Notices } from './system'
 
@@ -174,7 +174,7 @@ export class Recorder {
   private notify({ id, clusterId, untilMs }: Incident, sentences: readonly Sentence[]): void {
     const { settings, cluster, options } = this.given
     if (!settings().notifications) return
-    options.notify({ title: cluster(clusterId)?.name ?? clusterId, body: sentences.map((each) => say(each, CONSOLE_SENTENCES)).join(' '), clusterId, incidentId: id, critical: untilMs === null })
+    options.notify({ title: cluster(clusterId)?.name ?? clusterId, body: notificationText(sentences, settings().language, options.locale), clusterId, incidentId: id, critical: untilMs === null })
   }
 
   /** What keeps history from being recorded stays on screen until it is over; that a file was set aside can be dismissed. */

@@ -34,9 +34,9 @@ function isParentPort(value: unknown): value is ParentPort {
 }
 
 async function open(configuration: Configuration, desktop: Desktop): Promise<ConsoleService> {
-  const { dataDirectory, version, nativeBinding, firstCluster } = configuration
+  const { dataDirectory, version, locale, nativeBinding, firstCluster } = configuration
   const opened = await createConsole({
-    dataDirectory, version, nativeBinding, firstCluster, log,
+    dataDirectory, version, locale, nativeBinding, firstCluster, log,
     transport: 'desktop',
     forkAgent: utilityProcesses(desktop), programs: import.meta.dirname,
     secrets: desktopSecrets(desktop), mayRun: desktopConsent(desktop),

@@ -38,7 +38,7 @@ export class Desktop {
     this.#console = new ConsoleProcess(
       {
         folder: path.join(settings.out, 'main'),
-        configuration: { kind: 'configure', dataDirectory: settings.dataDirectory, version: app.getVersion(), nativeBinding, firstCluster: settings.firstCluster },
+        configuration: { kind: 'configure', dataDirectory: settings.dataDirectory, version: app.getVersion(), locale: app.getLocale(), nativeBinding, firstCluster: settings.firstCluster },
       },
       {
         notify: (notice) => notify(notice, () => this.show(notice.clusterId, notice.incidentId), settings.log),

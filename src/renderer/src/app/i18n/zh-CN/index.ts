@@ -1,4 +1,4 @@
-import consoleSentences from './console-sentences'
+import { CHINESE } from '../../../../../contract/zh-CN'
 import alerting from './alerting'
 import failures from './failures'
 import hosts from './hosts'
@@ -8,9 +8,8 @@ import cockpit from './cockpit'
 import options from './options'
 import pages from './pages'
 import screens from './screens'
-import sentences from './sentences'
 import shell from './shell'
 import simulator from './simulator'
 import ui from './ui'
 
-export default { ui, shell, ...screens, ...pages, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...incidents, ...simulator, failures, sentences: { ...sentences, ...consoleSentences } }
+export default { ui, shell, ...screens, ...pages, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...incidents, ...simulator, failures, sentences: CHINESE.sentences }

@@ -1,8 +1,9 @@
+import { CHINESE } from '../../../../../contract/zh-CN'
 import type { UiWords } from '../../../ui'
 
 export default {
   locale: 'zh-CN',
-  units: { ms: '毫秒', s: '秒', min: '分钟', h: '小时', d: '天' },
+  units: CHINESE.units,
   states: { quorate: '达到法定人数', 'at-risk': '有风险', 'no-quorum': '未达法定人数', starting: '启动中', stopping: '停止中', stopped: '已停止', unknown: '未知', behind: '控制台落后' },
   unknownBecause: {
     unreachable: '未知：该成员没有应答。',

@@ -1,4 +1,4 @@
-import type { ConsoleSentenceKey } from '../../../../../contract/console-sentences'
+import type { ConsoleSentenceKey } from '../console-sentences'
 
 /** What the console service itself says in events and notices. The English is in the contract. */
 export default {

@@ -1,4 +1,4 @@
-import type { SentenceKey } from '../../../../../core/observe'
+import type { SentenceKey } from '../../core/observe'
 
 export default {
   'writes.go-on': '写入正常。',
