@@ -24,7 +24,17 @@ test('etcd is attached, loses its leader, and says so itself', async ({ quorate 
     const leader = await leaderOf(page)
     const term = await termOf(page)
 
+    // A small chart opens its row of the Health page, and another row folds for it.
+    await page.getByRole('link', { name: /^Answer time/ }).press('Enter')
+    const health = page.getByRole('table', { name: 'Health of the members' })
+    await expect(health.getByRole('button', { name: 'Answer time', expanded: true })).toBeFocused()
+    await expect(health.getByRole('button', { expanded: true })).toHaveCount(6)
+    await expect(health.getByRole('row', { name: /^Memory/ })).toHaveText(/(MiB.*){3}/)
+    await expect(health.getByRole('row', { name: /^Database/ })).toContainText('of 2.00 GiB quota; no clear trend')
+    await expect(health.getByRole('row', { name: /^Certificate/ })).toContainText('the connection uses no TLS')
+
     await etcd.kill(leader)
+    await expect(health.getByRole('cell', { name: /\d s old$/ })).toHaveCount(1)
     await expect(sentence(page)).toHaveText(AT_RISK, { timeout: 20_000 })
     await goTo(page, 'Events')
     await expect.poll(async () => page.getByText(/was elected leader in term/).allInnerTexts().then((all) => all.some((text) => Number(/term (\d+)/.exec(text)?.[1]) > term))).toBe(true)

@@ -2,7 +2,7 @@
 import { expect, screenshotPath, test } from './support'
 import { accessibilityOf, chooseLanguage, chooseTheme, sentence, startLocalCluster, type Language } from './support/story'
 
-const CLUSTER_PAGES = ['topology', 'consensus', 'replication', 'alerts', 'events', 'lab'] as const
+const CLUSTER_PAGES = ['topology', 'health', 'consensus', 'replication', 'alerts', 'events', 'lab'] as const
 /** Colours are those of the theme, names those of the language: no need to look at each pair. */
 const LOOKS = [['en', 'light'], ['zh-CN', 'dark']] as const satisfies readonly (readonly [Language, string])[]
 

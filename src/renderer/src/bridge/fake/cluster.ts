@@ -3,7 +3,7 @@
  * recording, and a scene looks the same each time.
  */
 import type { ProtocolName } from '../../../../core/machine'
-import { silentObservation, unknown, type ClusterMoment, type GroupObservation, type LinkObservation, type NodeObservation, type Position } from '../../../../core/observation'
+import { silentObservation, unknown, type ClusterMoment, type GroupObservation, type LinkObservation, type NodeObservation, type Position, type Vitals } from '../../../../core/observation'
 import { PROTOCOLS } from '../../../../core/protocols'
 
 export interface Outage {
@@ -70,6 +70,15 @@ function reignAt(cluster: FakeCluster, atMs: number): Reign {
 /** Between 0 and 1, and the same for the same time. */
 const wobble = (atMs: number, salt: number): number => (1 + Math.sin(atMs / 2_300 + salt * 2.4)) / 2
 
+function vitalsOf({ operationsPerSecond, bornMs }: FakeCluster, salt: number, leads: boolean, atMs: number): Vitals {
+  const about = (value: number): number => value * (0.8 + 0.3 * wobble(atMs / 17, salt) + 0.1 * wobble(atMs / 3, salt + value))
+  return {
+    'flush-p50-ms': about(1.1), 'flush-p99-ms': about(3.4), 'commit-p50-ms': about(2.3), 'commit-p99-ms': about(6),
+    'requests-per-second': leads ? about(operationsPerSecond) : 0, 'proposals-pending': leads ? Math.round(about(4)) : 0, 'proposals-failed-per-second': 0,
+    'memory-bytes': about(1e7) + 1.2e8, 'open-files': leads ? 64 : 41, 'clock-offset-ms': 0, 'certificate-ends-at': bornMs + 90 * 86_400_000, 'snapshot-taken-at': atMs - (atMs % 600_000),
+  }
+}
+
 function groupOf(cluster: FakeCluster, nodeId: string, { leader, term, entries }: Reign, atMs: number): GroupObservation {
   const position = (value: number): Position => ({ unit: 'entries', lineage: cluster.id, value: BigInt(Math.max(0, value)) })
   const lastOf = (id: string): number => (id === cluster.slow && id !== leader ? entries - SLOW_ENTRIES : entries)
@@ -112,6 +121,7 @@ function observe(cluster: FakeCluster, nodeId: string, at: number, reign: Reign,
   return {
     ...about, links, reachability: 'ok', rttMs: 0.4 + wobble(atMs, at), alarms: [], version: isManaged ? '0.1.0' : '3.5.21', groups: [groupOf(cluster, nodeId, reign, atMs)],
     storage: { usedBytes: BigInt(reign.entries * ENTRY_BYTES), inUseBytes: unknown('not-reported'), quotaBytes: isManaged ? unknown('not-supported') : 2_147_483_648n }, extras: {},
+    vitals: vitalsOf(cluster, at, nodeId === reign.leader, atMs),
   }
 }
 

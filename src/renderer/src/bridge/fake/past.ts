@@ -48,10 +48,11 @@ export function fits(event: RecordedEvent, filter: EventFilter): boolean {
 
 export function seriesOf(cluster: FakeCluster, metrics: readonly Metric[], nodeIds: readonly string[] | null, fromMs: number, toMs: number, pointsMax: number): readonly SeriesPoints[] {
   const stepMs = Math.max(1_000, Math.ceil((toMs - fromMs) / pointsMax))
+  const wantsLag = metrics.some((metric) => metric.startsWith('lag-'))
   const found = new Map<string, { readonly key: SeriesPoints['key']; readonly atMs: number[]; readonly last: number[] }>()
   for (let atMs = Math.max(fromMs, cluster.bornMs); atMs <= Math.min(toMs, Date.now()); atMs += stepMs) {
     const moment = momentOf(cluster, atMs)
-    for (const { nodeId, metric, peerId, value } of [...moment.observations.flatMap(samplesOf), ...samplesOfLag(derive(moment, atMs))]) {
+    for (const { nodeId, metric, peerId, value } of [...moment.observations.flatMap(samplesOf), ...(wantsLag ? samplesOfLag(derive(moment, atMs)) : [])]) {
       if (!metrics.includes(metric) || nodeIds?.includes(nodeId) === false) continue
       const name = `${nodeId} ${metric} ${peerId ?? ''}`
       const series = found.get(name) ?? { key: { nodeId, metric, ...(peerId === undefined ? {} : { peerId }) }, atMs: [], last: [] }

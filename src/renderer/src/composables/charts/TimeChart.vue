@@ -3,7 +3,7 @@
  * A chart over time. It keeps its scale while it is read (pointer or focus on it); arrow keys move the crosshair, whose
  * values are announced; Enter or a click goes to that moment.
  */
-import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
+import { computed, onBeforeUnmount, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { clockText } from './axis'
 import { bytesOfDataUrl, highestOf, newestPoint, niceCeiling, pointAt, seriesCsv, type ChartMark, type ChartSeries } from './points'
 import { useChart } from './useChart'
@@ -41,7 +41,7 @@ function ceilingNow(): number {
   return props.ceilingAtLeast && highest <= props.ceilingAtLeast ? props.ceilingAtLeast : niceCeiling(highest * 1.05)
 }
 /** Frozen while this chart is read, or another with the same crosshair. */
-const isFrozen = computed(() => reading.value || crosshair.value !== null)
+const isFrozen = computed(() => (reading.value && !props.bare) || crosshair.value !== null)
 const scale = ref({ fromMs: props.fromMs, toMs: props.toMs, ceiling: ceilingNow() })
 watch([() => props.series, () => props.fromMs, () => props.toMs, () => props.ceilingAtLeast, isFrozen], () => {
   if (!isFrozen.value) scale.value = { fromMs: props.fromMs, toMs: props.toMs, ceiling: ceilingNow() }
@@ -82,6 +82,7 @@ function leave(): void {
   reading.value = false
   crosshair.value = null
 }
+onBeforeUnmount(() => { if (reading.value) leave() })
 function onKey(event: KeyboardEvent): void {
   const span = scale.value.toMs - scale.value.fromMs
   const steps: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowRight: 1, PageDown: -10, PageUp: 10 }

@@ -36,7 +36,7 @@ export function pointsWithGaps(atMs: readonly number[], values: readonly number[
     const y = values[index]
     if (y === undefined) return
     const before = points.at(-1)
-    if (before && x - before.x > stepMs * GAP_STEPS) points.push({ x: (before.x + x) / 2, y: Number.NaN })
+    if (before && x - before.x > stepMs * GAP_STEPS) points.push({ x: Math.min((before.x + x) / 2, before.x + stepMs), y: Number.NaN })
     points.push({ x, y })
   })
   const last = points.at(-1)

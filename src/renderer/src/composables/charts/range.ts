@@ -34,3 +34,6 @@ export function rangeAround(before: TimeRange | null, atMs: number | null, nowMs
   const toMs = Math.round(Math.min(nowMs, Math.max(atMs + length * (1 - MOMENT_AT_SHARE), Math.min(recordedFromMs ?? 0, atMs) + length)))
   return { fromMs: toMs - length, toMs }
 }
+
+/** Where a time stands in a stretch: 0 at its start, 1 at its end. */
+export const shareOf = ({ fromMs, toMs }: TimeRange, atMs: number): number => (atMs - fromMs) / (toMs - fromMs)

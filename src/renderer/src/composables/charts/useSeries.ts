@@ -9,14 +9,14 @@ const LIMITS = {
   /** About one point for each pixel of a broad chart. */
   pointsMax: 900,
   /** While live a chart is read again this often; a long stretch moves less, so it is read less often. */
-  readEveryMsMin: 2_000,
+  readEveryMsMin: 1_900,
   readEveryShare: 1 / 400,
   /** A stretch that grows with a young cluster counts as the same one up to so much. */
   spanShare: 0.1,
 } as const
 
 /** `nodeIds` null: of all members. */
-export function useSeries(clusterId: string, metrics: Readonly<Ref<readonly Metric[]>>, range: Readonly<Ref<TimeRange>>, nodeIds: string[] | null = null) {
+export function useSeries(clusterId: string, metrics: Readonly<Ref<readonly Metric[]>>, range: Readonly<Ref<TimeRange>>, nodeIds: string[] | null = null, pointsMax = (): number => LIMITS.pointsMax) {
   const client = useConsole()
   const series = shallowRef<readonly SeriesPoints[] | null>(null)
   const failure = shallowRef<Failure | null>(null)
@@ -31,7 +31,7 @@ export function useSeries(clusterId: string, metrics: Readonly<Ref<readonly Metr
     read = { metrics: wanted, spanMs: toMs - fromMs, toMs }
     const result = await client.call(
       'history.series',
-      { clusterId, metrics: [...wanted], nodeIds, fromMs: Math.max(0, Math.round(fromMs)), toMs: Math.round(toMs), pointsMax: LIMITS.pointsMax },
+      { clusterId, metrics: [...wanted], nodeIds, fromMs: Math.max(0, Math.round(fromMs)), toMs: Math.round(toMs), pointsMax: pointsMax() },
       { signal: mine.signal },
     )
     if (run !== mine) return

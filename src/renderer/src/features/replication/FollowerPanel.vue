@@ -7,7 +7,7 @@ import { isUnknown } from '../../../../core/observation'
 import type { FollowerLag } from '../../../../core/observe/types'
 import { saveFile } from '../../bridge/desktop'
 import { useFormat, useToasts } from '../../composables'
-import type { ChartSeries } from '../../composables/charts/points'
+import type { ChartMark, ChartSeries } from '../../composables/charts/points'
 import type { TimeRange } from '../../composables/charts/range'
 import TimeChart from '../../composables/charts/TimeChart.vue'
 import { Figure, IconButton } from '../../ui'
@@ -19,6 +19,9 @@ const props = defineProps<{
   byName: string
   unit: LagUnit
   lines: readonly ChartSeries[]
+  /** Of the scale that all followers share. */
+  ceiling?: number
+  marks?: readonly ChartMark[]
   loading: boolean
   range: TimeRange
   momentMs: number | null
@@ -76,8 +79,8 @@ async function save(kind: 'csv' | 'png'): Promise<void> {
     <div class="chart">
       <p v-if="lines.length === 0" class="none">{{ loading ? t('page.loading') : t('replication.noPoints') }}</p>
       <TimeChart
-        v-else ref="chart" :label="chartLabel" :series="lines" :from-ms="range.fromMs" :to-ms="range.toMs" :locale="locale" :moment-ms="momentMs" :ceiling-at-least="unit === 'entries' ? 10 : unit === 'bytes' ? 1024 : 1"
-        :format-value="(value) => lagText(value, unit, locale)" :no-value-text="t('page.noValue')" @seek="emit('seek', $event)"
+        v-else ref="chart" :label="chartLabel" :series="lines" :from-ms="range.fromMs" :to-ms="range.toMs" :locale="locale" :moment-ms="momentMs" :ceiling-at-least="Math.max(ceiling ?? 0, unit === 'entries' ? 10 : unit === 'bytes' ? 1024 : 1)"
+        :marks="marks ?? []" :format-value="(value) => lagText(value, unit, locale)" :no-value-text="t('page.noValue')" @seek="emit('seek', $event)"
       />
     </div>
   </section>

@@ -4,7 +4,9 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { DEFAULT_THRESHOLDS } from '../../../../core/observe'
 import { useClusterMoment, useDerivation, useFailure, useTime } from '../../composables'
+import { sharedCeiling } from '../../composables/charts/points'
 import { provideCrosshair } from '../../composables/charts/useCrosshair'
+import { useMarks } from '../../composables/charts/useMarks'
 import { useSeries } from '../../composables/charts/useSeries'
 import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
 import { Button, EmptyState, FailureNotice, LoadingState, Segmented } from '../../ui'
@@ -38,6 +40,8 @@ const panels = computed(() =>
     lines: linesOf(history.series.value ?? [], LAG_METRICS[unit.value], one.id, reporterOf),
   })),
 )
+const ceiling = computed(() => sharedCeiling(panels.value.map(({ lines }) => lines), range.value.fromMs, range.value.toMs))
+const { marks } = useMarks(props.clusterId, range)
 function toggle(id: string): void {
   const next = new Set(charted.value)
   if (!next.delete(id)) next.add(id)
@@ -68,7 +72,7 @@ function toggle(id: string): void {
       </div>
       <div class="panels">
         <FollowerPanel
-          v-for="panel of panels" :key="panel.id" :name="panel.name" :lag="panel.lag" :by-name="panel.lag ? nameOf(panel.lag.by) : ''" :unit="unit" :lines="panel.lines"
+          v-for="panel of panels" :key="panel.id" :name="panel.name" :lag="panel.lag" :by-name="panel.lag ? nameOf(panel.lag.by) : ''" :unit="unit" :lines="panel.lines" :ceiling="ceiling" :marks="marks"
           :loading="history.series.value === null && !history.failure.value" :range="range" :moment-ms="time.viewMs" :leads="panel.id === leaderId" :silent-after-ms="DEFAULT_THRESHOLDS.staleAfterMs" @seek="time.goTo"
         />
       </div>

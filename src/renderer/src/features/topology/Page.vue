@@ -19,6 +19,7 @@ import SideColumn from './SideColumn.vue'
 import TopologyTables from './TopologyTables.vue'
 import { useElectionPulse } from './useElectionPulse'
 import { useTopologyActions } from './useTopologyActions'
+import VitalsStrip from './VitalsStrip.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const { t, locale } = useI18n()
@@ -119,6 +120,7 @@ useKeys(() => t('topology.title'), () => [
     <SideColumn v-if="drawerTitle === null" class="side" :cluster-id="clusterId" :observations="moment?.observations ?? []" :name-of="nameOf" @refill="actions.asking.value = { kind: 'refill', nodeId: $event }">
       <MemberTable v-if="derivation && view === 'drawing'" :nodes="nodes" :derivation="derivation" :observations="moment?.observations ?? []" @select="selectNode" @all="view = 'tables'" />
     </SideColumn>
+    <VitalsStrip v-if="nodes.length > 0" class="below" :cluster-id="clusterId" />
     <MemberDialog v-model="actions.asking.value" :sandbox="sandbox" :cluster="clusters.byId(clusterId)?.name ?? ''" :critical="clusters.byId(clusterId)?.critical ?? false" :members="topology.nodes" />
     <Teleport v-if="drawerTitle !== null" defer :to="DRAWER_TARGET">
       <NodeDetail
@@ -138,6 +140,7 @@ useKeys(() => t('topology.title'), () => [
 <style scoped>
 .topology { display: grid; grid-template: 'bar side' auto 'notice side' auto 'view side' minmax(180px, 1fr) 'below below' auto / minmax(0, 1fr) auto; height: 100%; }
 .stage, .tables { grid-area: view; }
+.below { grid-area: below; }
 .side { grid-area: side; width: clamp(380px, 28vw, 460px); margin: var(--space-2) var(--space-4) var(--space-3) 0; contain: size; }
 .bar { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2); padding: var(--space-2) var(--space-4); }
 .pad { padding: var(--space-4); }

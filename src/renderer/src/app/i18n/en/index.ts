@@ -12,5 +12,6 @@ import pages from './pages'
 import screens from './screens'
 import shell from './shell'
 import simulator from './simulator'
+import vitals from './vitals'
 
-export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...incidents, ...simulator, failures, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }
+export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...incidents, ...simulator, ...vitals, failures, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }

@@ -11,5 +11,6 @@ import screens from './screens'
 import shell from './shell'
 import simulator from './simulator'
 import ui from './ui'
+import vitals from './vitals'
 
-export default { ui, shell, ...screens, ...pages, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...incidents, ...simulator, failures, sentences: CHINESE.sentences }
+export default { ui, shell, ...screens, ...pages, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...incidents, ...simulator, ...vitals, failures, sentences: CHINESE.sentences }

@@ -1,0 +1,110 @@
+<script setup lang="ts">
+/** The health of each member over time. */
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRoute } from 'vue-router'
+import { useClusterMoment, useDerivation, useFailure, useFormat, useTime } from '../../composables'
+import type { ChartMark, ChartSeries } from '../../composables/charts/points'
+import { useMarks } from '../../composables/charts/useMarks'
+import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
+import { COMING_ROWS, recentRows, type Percentile } from '../../composables/vitals/rows'
+import { useForecast } from '../../composables/vitals/useForecast'
+import { Button, EmptyState, FailureNotice, LoadingState, Segmented } from '../../ui'
+import HeadRow from './HeadRow.vue'
+import RowGroup from './RowGroup.vue'
+
+/** `aheadTimes`: how many times further the second axis reaches ahead than back. */
+const LIMITS = { chartsMax: 6, columnsMax: 7, aheadTimes: 2 } as const
+
+const props = defineProps<{ clusterId: string }>()
+const { t } = useI18n()
+const tellFailure = useFailure()
+const format = useFormat()
+const time = useTime()
+const { status, failure } = useClusterMoment(() => props.clusterId)
+const derivation = useDerivation(() => props.clusterId)
+
+const percentile = ref<Percentile>('p99')
+const scope = ref<'members' | 'whole'>('members')
+const spanMs = ref<number>(SPANS_MIN[1] * 60_000)
+const rows = computed(() => recentRows(percentile.value))
+const range = useTimeRange(spanMs, props.clusterId)
+const { events, marks } = useMarks(props.clusterId, range)
+
+/** The first is folded when one too many is opened. */
+const open = ref(['memory', 'pending', 'database', 'requests', 'commit', 'flush'])
+function toggle(id: string): void {
+  open.value = open.value.includes(id) ? open.value.filter((each) => each !== id) : [...open.value, id].slice(-LIMITS.chartsMax)
+}
+const { query } = useRoute()
+const asked = [...rows.value, ...COMING_ROWS].find(({ id }) => id === query['row'])?.id ?? null
+if (asked !== null && !open.value.includes(asked)) toggle(asked)
+
+const members = computed(() => derivation.value?.topology.nodes ?? [])
+const turns = ref(0)
+const firstColumn = computed(() => (turns.value % Math.ceil(members.value.length / LIMITS.columnsMax)) * LIMITS.columnsMax)
+const columns = computed(() => members.value.slice(firstColumn.value, firstColumn.value + LIMITS.columnsMax))
+const kept = ref<string | null>(null)
+const pointed = ref<string | null>(null)
+const shared = computed(() => ({ clusterId: props.clusterId, columns: columns.value, open: open.value, asked, lifted: pointed.value ?? kept.value, isWhole: scope.value === 'whole' }))
+
+const { range: past, forecast, text: forecastText } = useForecast(props.clusterId)
+const ahead = computed(() => ({ ...past.value, toMs: past.value.toMs + LIMITS.aheadTimes * (past.value.toMs - past.value.fromMs) }))
+const aheadMarks = computed((): readonly ChartMark[] => {
+  const atMs = forecast.value?.fullAtMs ?? null
+  const now = { atMs: time.nowMs, label: t('health.now'), text: t('health.now') }
+  return [...marks.value, now, ...(atMs === null ? [] : [{ atMs, label: forecastText.value, text: forecastText.value, tone: 'risk' } as const])]
+})
+const outlook = computed(() => {
+  if (forecast.value === null) return { text: forecastText.value, quota: null, lines: [] }
+  const { used, quota, fullAtMs } = forecast.value
+  const lines: ChartSeries[] = [{ id: 'quota', label: t('health.quota'), colour: 'risk', dashed: true, points: [ahead.value.fromMs, ahead.value.toMs].map((x) => ({ x, y: quota })) }]
+  if (fullAtMs !== null) lines.push({ id: 'trend', label: t('health.trend'), colour: 'strong', dashed: true, points: [{ x: time.atMs, y: used }, { x: fullAtMs, y: quota }] })
+  return { text: t('health.ofQuota', { share: format.value.percent(used / quota), quota: format.value.bytes(quota), forecast: forecastText.value }), quota, lines }
+})
+</script>
+
+<template>
+  <div class="page">
+    <div class="bar" role="toolbar" :aria-label="t('health.toolbar')">
+      <Segmented v-model="percentile" :label="t('health.percentile')" :options="(['p50', 'p99'] as const).map((value) => ({ value, text: value }))" />
+      <Segmented v-model="scope" :label="t('health.lines')" :options="(['members', 'whole'] as const).map((value) => ({ value, text: t(`health.${value}`) }))" />
+      <Segmented v-model="spanMs" :label="t('page.range')" :options="SPANS_MIN.map((minutes) => ({ value: minutes * 60_000, text: t(`page.spans.${minutes}`) }))" />
+      <Button v-if="members.length > LIMITS.columnsMax" size="s" @press="turns += 1">{{ t('health.nextMembers', { from: firstColumn + 1, to: firstColumn + columns.length, count: members.length }) }}</Button>
+      <p class="legend" aria-hidden="true"><span v-for="kind of ['leader', 'risk', 'plain', 'silent']" :key="kind"><i :class="kind" />{{ t(`health.legend.${kind}`) }}</span></p>
+    </div>
+    <FailureNotice v-if="status === 'unavailable'" :words="failure && tellFailure(failure)" :title="t('page.momentUnavailable')" />
+    <LoadingState v-if="!derivation && status === 'loading'" />
+    <EmptyState v-else-if="members.length === 0" :title="t('page.nothingHeard')" :text="t('page.nothingHeardHint')" />
+    <div v-else class="sheet" role="table" :aria-label="t('health.title')" :style="{ '--members': columns.length }">
+      <RowGroup v-slot="{ shown }" v-bind="shared" :rows="rows" :wanted="range" :marks="marks" @toggle="toggle">
+        <HeadRow v-model:kept="kept" :columns="columns" :events="events" :range="shown" @point="pointed = $event" />
+      </RowGroup>
+      <RowGroup v-bind="shared" :rows="COMING_ROWS" :wanted="ahead" :marks="aheadMarks" :outlook="outlook" @toggle="toggle">
+        <div class="coming" role="row">
+          <div role="cell"><h2>{{ t('health.coming') }}</h2> {{ t('health.reach', { back: format.duration(past.toMs - past.fromMs), ahead: format.duration(ahead.toMs - past.toMs) }) }}</div>
+        </div>
+      </RowGroup>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.page {
+  --hatch: repeating-linear-gradient(135deg, transparent 0 5px, var(--line) 5px 6px);
+  display: flex; flex-direction: column; gap: var(--space-2); min-height: 100%; padding: var(--space-2) var(--space-4) var(--space-3);
+}
+.bar, .legend { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2) var(--space-3); }
+.legend { margin-left: auto; font-size: var(--text-s); color: var(--text-2); }
+.legend i { display: inline-block; width: 16px; height: 2px; margin-right: 5px; vertical-align: middle; }
+.leader { background: var(--accent); }
+.risk { background: var(--state-risk); }
+.legend .plain { height: 1px; background: var(--text-3); }
+.legend .silent { height: 12px; background: var(--hatch); border: 1px solid var(--line); }
+.sheet {
+  --columns: 172px minmax(200px, 1fr) repeat(var(--members), 76px);
+  position: relative; display: flex; flex: 1; flex-direction: column; overflow-x: auto; background: var(--surface-2); border: 1px solid var(--line); border-radius: var(--radius-m);
+}
+.coming { padding: var(--space-1) var(--space-3); font-size: var(--text-s); color: var(--text-2); background: var(--surface-1); border-top: 1px solid var(--line); }
+h2 { display: inline; margin-right: var(--space-1); font-size: var(--text-m); color: var(--text-1); }
+</style>

@@ -1,0 +1,81 @@
+<script setup lang="ts">
+/** Six small charts of the most telling vitals, with one stretch of time and one crosshair. A press opens that row of the Health page. */
+import { computed, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { RouterLink, useRouter } from 'vue-router'
+import { isUnknown } from '../../../../core/observation'
+import { useTime } from '../../composables'
+import TimeAxis from '../../composables/charts/TimeAxis.vue'
+import TimeChart from '../../composables/charts/TimeChart.vue'
+import { useMarks } from '../../composables/charts/useMarks'
+import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
+import { wholeOf } from '../../composables/vitals/model'
+import { DATABASE, recentRows, type Row } from '../../composables/vitals/rows'
+import { useForecast } from '../../composables/vitals/useForecast'
+import { useVitals, useVitalWords } from '../../composables/vitals/useVitals'
+
+const ROWS = [...['requests', 'flush', 'commit', 'pending', 'answer'].flatMap((id) => recentRows('p99').filter((row) => row.id === id)), DATABASE]
+
+const props = defineProps<{ clusterId: string }>()
+const { t, locale } = useI18n()
+const router = useRouter()
+const time = useTime()
+const { titleOf, textOf, reasonOf } = useVitalWords()
+const { range, failure, isLoading, cellsOf, whyNone, chartsOf } = useVitals(props.clusterId, shallowRef(ROWS), useTimeRange(SPANS_MIN[1] * 60_000, props.clusterId))
+const { marks } = useMarks(props.clusterId, range)
+const { forecast, text: forecastText } = useForecast(props.clusterId)
+
+function figureOf(row: Row): { readonly figure: string | null; readonly note: string } {
+  const cells = cellsOf(row)
+  const whole = wholeOf(row, cells.flatMap(({ value }) => (isUnknown(value) ? [] : [value])))
+  if (Number.isNaN(whole)) return { figure: null, note: row.percentile && whyNone(row) === 'not-measured' ? t('health.idle') : '' }
+  const whose = row.whole === 'sum' ? t('health.together') : t('health.highest', { name: cells.find(({ value }) => value === whole)?.name ?? '' })
+  return { figure: textOf(row, whole), note: row === DATABASE && forecast.value ? forecastText.value : whose }
+}
+const charts = computed(() => chartsOf(({ whole }) => (whole === 'sum' ? t('health.whole') : null)))
+const tiles = computed(() => charts.value.map(({ row, ...chart }) => {
+  const why = whyNone(row)
+  return {
+    ...chart, ...figureOf(row), row, ceiling: (row === DATABASE ? forecast.value?.quota : undefined) ?? chart.ceiling,
+    to: { name: 'health', params: { clusterId: props.clusterId }, query: { row: row.id } },
+    reason: why === null ? t(failure.value ? 'health.noHistory' : isLoading.value ? 'page.loading' : 'health.noPoints') : reasonOf(row, why),
+  }
+}))
+</script>
+
+<template>
+  <section class="vitals" :aria-label="t('health.title')">
+    <div v-for="{ row, lines, ceiling, isEmpty, figure, note, reason, to } of tiles" :key="row.id" class="tile">
+      <RouterLink :to="to" :title="figure === null ? reason : note">
+        <span class="title">{{ titleOf(row) }}</span>
+        <b v-if="figure !== null">{{ figure }}</b><span v-else>{{ t('health.unknown') }}</span>
+        <span class="note">{{ note }}</span>
+      </RouterLink>
+      <p v-if="isEmpty" class="none">{{ reason }}</p>
+      <template v-else>
+        <TimeChart
+          bare :label="titleOf(row)" :series="lines" :from-ms="range.fromMs" :to-ms="range.toMs" :locale="locale" :moment-ms="time.viewMs" :ceiling-at-least="ceiling" :marks="marks"
+          :format-value="(value) => textOf(row, value)" :no-value-text="t('page.noValue')" @seek="time.goTo" @click="router.push(to)"
+        />
+        <TimeAxis :range="range" :ticks-max="2" :locale="locale" />
+      </template>
+    </div>
+  </section>
+</template>
+
+<style scoped>
+.vitals {
+  display: grid; flex: none; grid-template-columns: repeat(6, minmax(112px, 1fr)); height: clamp(116px, 16vh, 180px); margin: 0 var(--space-4) var(--space-3); overflow: auto hidden;
+  background: var(--surface-2); border: 1px solid var(--line); border-radius: var(--radius-m);
+}
+.tile { display: grid; grid-template: auto minmax(0, 1fr) auto / minmax(0, 1fr); min-height: 0; padding: var(--space-2) var(--space-3) 2px; }
+.tile + .tile { border-left: 1px solid var(--line); }
+a { display: grid; grid-template: auto 24px / auto minmax(0, 1fr); column-gap: var(--space-2); align-items: baseline; color: var(--text-3); text-decoration: none; white-space: nowrap; }
+a:hover .title { text-decoration: underline; }
+b { font-size: var(--figure-m); font-weight: var(--weight-medium); line-height: 24px; color: var(--text-1); }
+.title, .note, .none { overflow: hidden; font-size: var(--text-s); text-overflow: ellipsis; }
+.title { grid-column: 1 / -1; font-weight: var(--weight-medium); color: var(--text-2); }
+.note { text-align: right; }
+.none { color: var(--text-3); }
+@media (max-height: 520px) { .vitals { display: none; } }
+</style>
