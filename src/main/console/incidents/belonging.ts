@@ -34,6 +34,8 @@ function sharesCause(holder: Holder, sign: Sign): boolean {
   if (sign.family === 'planned') return false
   // The effect was noticed first.
   if (head.family === 'effect') return DISTURBING.includes(sign.family) && sign.sinceMs - struckAtMs <= INCIDENT_LIMITS.aftermathMs && (isSameMember || (isDraft && head.nodeIds.length === 0))
+  // The others miss a member that hangs before the console does.
+  if (head.family === 'network' && sign.family === 'member') return isSameMember && isTogether && faultIds.length === 0
   if (head.family !== sign.family) return isSameMember && head.cause === 'disk-full' && sign.cause === 'ended'
   if (sign.family === 'other') return head.cause === sign.cause && isTogether
   return SHARED.includes(sign.family) || isSameMember || (isTogether && faultIds.length === 0)

@@ -140,9 +140,9 @@ export class Book {
     if (holder === undefined) return this.reigns.forget()
     const { kept } = holder
     for (const other of this.holders) if (other !== holder) other.kept.cost.leaderlessSinceMs = null
-    // A leader that hangs or is cut off is of no use from that moment, although the others still name it.
-    const isStruck = kept.outcome === null && isCause(kept.head) && isAbout(holder, [vacancy.from.leaderId]) && vacancy.sinceMs - kept.struckAtMs <= LIMITS.aftermathMs
-    const sinceMs = isStruck ? Math.min(kept.struckAtMs, vacancy.sinceMs) : vacancy.sinceMs
+    // Of a fault of the Lab the very moment is known.
+    const isStruck = kept.outcome === null && kept.faultIds.length > 0 && isAbout(holder, [vacancy.from.leaderId]) && vacancy.sinceMs - kept.struckAtMs <= LIMITS.aftermathMs
+    const sinceMs = isStruck ? Math.min(kept.struckAtMs, vacancy.sinceMs) : vacancy.missedSinceMs
     if (vacancy.filled === null) return void (kept.cost.leaderlessSinceMs = sinceMs)
     if (note(kept.keys, `${sign.key}:filled`)) {
       kept.cost.leaderlessSinceMs = sinceMs

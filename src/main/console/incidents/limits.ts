@@ -5,6 +5,8 @@ export const INCIDENT_LIMITS = {
   aftermathMs: 10_000,
   /** An election waits this long for its cause to show: silence takes time to be noticed. */
   causeWaitMs: 3_000,
+  /** A shorter silence of a leader is the time between two heartbeats. */
+  missedAfterMs: 150,
   /** An incident ends after this long without a sign. The last sample of the load arrives meanwhile. */
   calmMs: 1_500,
   /** A link that fails again within this time continues its incident. */

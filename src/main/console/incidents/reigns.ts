@@ -14,6 +14,8 @@ interface Reign {
 export interface Vacancy {
   readonly from: Reign
   readonly sinceMs: number
+  /** When the other members last heard the old leader: one that hangs or is cut off is of no use long before they give it up. */
+  readonly missedSinceMs: number
   /** Null while nobody leads. */
   filled: { readonly by: Reign; readonly atMs: number } | null
   /** The user asked for it, or for what led to it. */
@@ -23,6 +25,12 @@ export interface Vacancy {
 function reignIn({ derivation: { leader, fence } }: Scene): Reign | null {
   if (!('value' in leader) || leader.value === null) return null
   return 'value' in fence ? { leaderId: leader.value, fenceKey: `fence.${fence.value.kind}`, fence: fence.value.label ?? String(fence.value.value) } : { leaderId: leader.value, fenceKey: 'fence.unknown', fence: '' }
+}
+
+function lastHeard({ moment, derivation: { atMs } }: Scene, nodeId: string): number {
+  const heard = moment.observations.flatMap((said) => said.links.flatMap(({ peerId, silentForMs }) => (peerId === nodeId && typeof silentForMs === 'number' ? [said.atMs - silentForMs] : [])))
+  const agoMs = atMs - Math.max(...heard)
+  return agoMs > INCIDENT_LIMITS.missedAfterMs && agoMs < INCIDENT_LIMITS.aftermathMs ? atMs - agoMs : atMs
 }
 
 const isSame = (one: Reign, other: Reign): boolean => one.leaderId === other.leaderId && one.fence === other.fence
@@ -44,7 +52,7 @@ export class Reigns {
     const [before, now] = [this.last, reignIn(scene)]
     this.last = now ?? before
     const hasEnded = before !== null && (now === null ? state === 'no-quorum' : !isSame(before, now))
-    if (hasEnded && this.vacancy?.filled !== null) this.vacancy = { from: before, sinceMs: atMs, filled: null, isPlanned }
+    if (hasEnded && this.vacancy?.filled !== null) this.vacancy = { from: before, sinceMs: atMs, missedSinceMs: lastHeard(scene, before.leaderId), filled: null, isPlanned }
     const { vacancy } = this
     if (vacancy === null) return null
     if (now !== null) vacancy.filled ??= { by: now, atMs }

@@ -105,8 +105,8 @@ export function signsOf(scene: Scene): Sign[] {
   return [...faultSigns(scene), ...alerts.sort((one, other) => FAMILIES.indexOf(one.family) - FAMILIES.indexOf(other.family))]
 }
 
-/** Causes that say why a member is away, or is about to stop, and not only that it is. */
-const TELLING = ['disk-full', 'member-damaged', 'host-away', 'stepped-down']
+/** Causes that say more than the others of their family. */
+const TELLING = ['disk-full', 'member-damaged', 'host-away', 'partition', 'stepped-down']
 
 export function rankOf({ faultId, family, cause, isSure }: Sign): number {
   if (faultId !== undefined) return 0
