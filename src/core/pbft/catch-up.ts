@@ -7,8 +7,9 @@ import { advanceStable, encodeCheckpoint, isStable, ownCheckpoint } from './chec
 import { encodeStatementFrame, encodeStatement } from './codec'
 import { acceptCommitted } from './execution'
 import { isSame } from './group'
-import { RETRANSMIT_HEARTBEATS, STATUS_SLOTS_MAX } from './limits'
+import { FETCH_BYTES_MIN, RETRANSMIT_HEARTBEATS, STATUS_SLOTS_MAX } from './limits'
 import { addBatch } from './ordering'
+import { renewPin } from './pins'
 import type { Slot } from './slot'
 import type { PbftState, PeerState } from './state'
 import { offerSnapshot } from './transfer'
@@ -154,13 +155,14 @@ export function mayAnswer(state: PbftState, sender: number): boolean {
 
 export function receiveFetch(state: PbftState, sender: number, message: Fetch): void {
   if (message.from > state.committed || !mayAnswer(state, sender)) return
+  renewPin(state, sender)
   const entries: CommittedEntry[] = []
   let bytes = 0
   for (let sequence = message.from; sequence <= state.committed; sequence++) {
     const entry = state.log.get(sequence)
     if (!entry) break
     bytes += entry.batch.length + ENTRY_BYTES + SIGNATURE_BYTES * entry.commits.length
-    if (entries.length > 0 && bytes > state.config.limits.appendBytesMax) break
+    if (entries.length > 0 && bytes > Math.max(state.config.limits.appendBytesMax, FETCH_BYTES_MIN)) break
     entries.push(entry)
   }
   if (entries.length > 0) state.sendTo(sender, { kind: 'entries', entries })

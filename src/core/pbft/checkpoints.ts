@@ -5,6 +5,7 @@ import { encodeStatementFrame } from './codec'
 import { advanceCommitted } from './execution'
 import { isSame } from './group'
 import { CHECKPOINTS_PER_SENDER_MAX } from './limits'
+import { isEntryPinned } from './pins'
 import { stableRecord } from './records'
 import { decodeSnapshotMeta, encodeSnapshotMeta } from './snapshot-meta'
 import type { PbftState } from './state'
@@ -112,7 +113,7 @@ export function trimLog(state: PbftState): void {
   const end = Math.min(state.stable.sequence, state.applied)
   for (const [sequence, entry] of state.log) {
     const isKept = sequence > end - trailingEntriesMax && state.logBytes <= logWindowBytesMax
-    if (sequence > end || isKept) return
+    if (sequence > end || isKept || isEntryPinned(state, sequence)) return
     state.log.delete(sequence)
     state.logBytes -= entry.batch.length
   }

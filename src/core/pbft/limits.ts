@@ -44,6 +44,14 @@ export const TRANSFER_STALL_DOUBLINGS_MAX = 4
 export const TRANSFER_HEARTBEATS_MAX = 128
 /** The same is doubled so many times at most. */
 export const TRANSFER_DOUBLINGS_MAX = 16
+/** Heartbeats without a fetch until a pinned snapshot expires: the longest time that a replica waits for its source. */
+export const PIN_HEARTBEATS = TRANSFER_STALL_HEARTBEATS * 2 ** TRANSFER_STALL_DOUBLINGS_MAX
+/** Entries that the log keeps beyond its usual limit for replicas that fetch a snapshot. */
+export const PINNED_ENTRIES_MAX = 16_384
+/** Bytes of the batches of those entries. */
+export const PINNED_BYTES_MAX = 64 * 1024 * 1024
+/** Bytes that an answer to a fetch may hold however small batches are: with one batch for each round trip, a replica never catches up with a busy group. */
+export const FETCH_BYTES_MIN = 64 * 1024
 /** Chunks of a snapshot asked for at once. */
 export const CHUNKS_OUTSTANDING_MAX = 4
 /** Chunks that a received snapshot may have. */

@@ -43,6 +43,13 @@ export interface Transfer {
   movedAtTick: number
 }
 
+/** A snapshot that this replica offered to another replica (pins.ts). */
+export interface Pin {
+  readonly offer: Offer
+  readonly chunks: readonly (Uint8Array | null)[]
+  usedAtTick: number
+}
+
 /** Estimated bytes of a prepared certificate and of a signature in it. */
 const CERTIFICATE_BYTES = 140
 const SIGNATURE_BYTES = 67
@@ -137,6 +144,8 @@ export class PbftState {
   /** Who was asked and has not offered a snapshot since. */
   readonly offersAwaited = new Set<number>()
   committedAtHeartbeat = 0
+  /** Pinned snapshots, by the replica that fetches them. */
+  readonly pins = new Map<number, Pin>()
 
   /** Reads that wait for the next marker. */
   readsForNext: number[] = []

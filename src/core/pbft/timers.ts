@@ -2,6 +2,7 @@
 import { broadcastStatus, fetchMissing } from './catch-up'
 import { STARVATION_TIMEOUTS } from './limits'
 import { LIED } from './ordering'
+import { expirePins } from './pins'
 import { goOnRefilling } from './refill'
 import { giveUpOld, passOnAgain } from './requests'
 import type { PbftState } from './state'
@@ -21,6 +22,7 @@ export function tick(state: PbftState): void {
   giveUpOld(state)
   passOnAgain(state)
   watchTransfer(state)
+  expirePins(state)
   fetchMissing(state)
   goOnRefilling(state)
   broadcastStatus(state)

@@ -8,6 +8,7 @@ import { advanceStable, announceCheckpoint, certificateOf, isStable } from './ch
 import { advanceCommitted, settleCovered } from './execution'
 import { isSame } from './group'
 import { CHUNKS_OUTSTANDING_MAX, TRANSFER_DOUBLINGS_MAX, TRANSFER_HEARTBEATS_MAX, TRANSFER_STALL_DOUBLINGS_MAX, TRANSFER_STALL_HEARTBEATS } from './limits'
+import { pinSnapshot, renewPin } from './pins'
 import { RequestWindow } from './request-window'
 import { decodeSnapshotMeta, encodeSnapshotMeta, type SnapshotMeta } from './snapshot-meta'
 import type { PbftState, Transfer } from './state'
@@ -16,6 +17,9 @@ import type { Chunk, FetchChunk, Offer } from './types'
 
 /** Offers the newest snapshot to a replica that lacks `from`, once others have vouched for it. */
 export function offerSnapshot(state: PbftState, to: number, from: number): void {
+  // The replica may be fetching the earlier offer by now: repeat that offer as long as the log continues it.
+  const earlier = state.pins.get(to)?.offer
+  if (earlier && earlier.index >= from && state.log.has(earlier.index + 1)) return state.sendTo(to, earlier)
   const head = state.config.snapshots.latest()
   const meta = head === null ? null : decodeSnapshotMeta(head.meta)
   if (head === null || meta === null || head.index < from) return
@@ -24,7 +28,9 @@ export function offerSnapshot(state: PbftState, to: number, from: number): void 
   if (certificate === null) return
   const stable = state.stable.sequence === 0 ? null : state.stable
   const { index, stateBytes, stateHash, chunks } = head
-  state.sendTo(to, { kind: 'offer', index, meta: encodeSnapshotMeta({ ...meta, certificate, stable }), stateBytes, stateHash, chunks })
+  const offer: Offer = { kind: 'offer', index, meta: encodeSnapshotMeta({ ...meta, certificate, stable }), stateBytes, stateHash, chunks }
+  pinSnapshot(state, to, head, offer)
+  state.sendTo(to, offer)
 }
 
 export function receiveOffer(state: PbftState, sender: number, offer: Offer): void {
@@ -56,10 +62,15 @@ function askForChunk(state: PbftState, transfer: Transfer, chunk: number): void 
 }
 
 export function receiveFetchChunk(state: PbftState, sender: number, message: FetchChunk): void {
-  const head = state.config.snapshots.latest()
-  if (head === null || head.index !== message.index || message.chunk >= head.chunks) return
-  const data = state.config.snapshots.read(head, message.chunk)
+  const pin = renewPin(state, sender)
+  const data = pin?.offer.index === message.index ? pin.chunks[message.chunk] : storedChunk(state, message)
   if (data) state.sendTo(sender, { kind: 'chunk', index: message.index, chunk: message.chunk, data })
+}
+
+/** Reads a chunk without a pin, as after a restart; null if the snapshot is no longer the newest. */
+function storedChunk(state: PbftState, { index, chunk }: FetchChunk): Uint8Array | null {
+  const head = state.config.snapshots.latest()
+  return head?.index === index && chunk < head.chunks ? state.config.snapshots.read(head, chunk) : null
 }
 
 export function receiveChunk(state: PbftState, sender: number, message: Chunk): void {
@@ -154,4 +165,6 @@ export function installed(state: PbftState, head: SnapshotHead): void {
   state.note({ kind: 'installed', sequence: head.index, digest: toHex(digest) })
   state.timer = 0
   announceCheckpoint(state, head.index)
+  // Only the source has pinned the log that follows this snapshot.
+  state.sendTo(state.installSource, { kind: 'fetch', from: state.committed + 1 })
 }
