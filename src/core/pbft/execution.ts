@@ -1,6 +1,7 @@
 /** Committed batches are executed in the order of their sequence numbers, each request once. */
 import { toHex } from '../base'
 import { decodeBatch, ITEM_OVERHEAD_BYTES, makeItem } from './batch'
+import { TIMEOUT_COMMITS_MIN } from './limits'
 import { committedRecord } from './records'
 import type { PbftState } from './state'
 import { settleTentative } from './tentative'
@@ -63,7 +64,14 @@ function execute(state: PbftState, entry: CommittedEntry): void {
   if (!isProgress) return
   // Only real execution shows that the primary does its work (section 4.5.2 of TOCS 2002).
   state.timer = 0
-  if (state.phase === 'active') state.attempts = 0
+  if (state.phase === 'active') shortenTimeout(state, entry.sequence)
+}
+
+/** Takes back the doublings that the network does not need. A full reset on a slow network would end every view after its first batches. */
+function shortenTimeout(state: PbftState, sequence: number): void {
+  const slot = state.slots.get(sequence)
+  if (slot?.proposal) state.commitTicks = state.ticks - slot.sinceTick
+  while (state.attempts > 0 && state.timeoutTicks / 2 >= TIMEOUT_COMMITS_MIN * state.commitTicks) state.attempts--
 }
 
 /** False where it is a duplicate. */

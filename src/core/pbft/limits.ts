@@ -30,7 +30,9 @@ export const PIPELINE_MAX = 16
 export const DOUBLINGS_MAX = 6
 /** The base of the view-change timeout, in election timeouts. */
 export const TIMEOUT_ELECTIONS = 2
-/** A request that waits this many timeouts while others are executed starves: the primary is replaced. */
+/** A doubled timeout shrinks to no less than this many commit times. A commit time is two message delays and a request needs four: the rest is margin. */
+export const TIMEOUT_COMMITS_MIN = 4
+/** A request that is the oldest of its source for this many timeouts while others are executed starves: the primary is replaced. */
 export const STARVATION_TIMEOUTS = 4
 /** A request is given up, its fate unknown, after this many election timeouts. */
 export const REQUEST_ELECTIONS_MAX = 200

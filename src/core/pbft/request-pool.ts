@@ -1,4 +1,5 @@
 /** Requests that are known here and not yet executed, oldest first: this node's own, with who waits for them, and those passed on by others. */
+import { ITEM_OVERHEAD_BYTES } from './batch'
 import { REQUEST_BYTES_PER_SOURCE_MAX, REQUESTS_PER_SOURCE_MAX } from './limits'
 import type { Item } from './types'
 
@@ -13,8 +14,8 @@ export interface PendingRequest {
   readonly sinceTick: number
   /** It was last passed on at this tick; null: not in this view. */
   sentAtTick: number | null
-  /** How often it was passed on in this view. */
-  sentCount: number
+  /** Ticks in this view for which the request was the oldest of its source while this replica watched the primary. */
+  ticksAsOldest: number
   /** The primary gave it a place in this view. */
   isAssigned: boolean
 }
@@ -22,6 +23,7 @@ export interface PendingRequest {
 interface Account {
   requests: number
   bytes: number
+  repeatableBytes: number
 }
 
 export class RequestPool {
@@ -30,7 +32,7 @@ export class RequestPool {
   #unsent = 0
 
   constructor(replicas: number) {
-    this.#accounts = Array.from({ length: replicas }, () => ({ requests: 0, bytes: 0 }))
+    this.#accounts = Array.from({ length: replicas }, () => ({ requests: 0, bytes: 0, repeatableBytes: 0 }))
   }
 
   get size(): number {
@@ -55,6 +57,16 @@ export class RequestPool {
     return null
   }
 
+  /** Returns how many bytes of a batch the markers and repeats of `source` need that have no sequence number from this replica. */
+  repeatableBytes(source: number): number {
+    return (this.#accounts[source] as Account).repeatableBytes
+  }
+
+  #countRepeatable({ item, source }: PendingRequest, sign: 1 | -1): void {
+    const account = this.#accounts[source] as Account
+    if (item.kind !== 'command') account.repeatableBytes += sign * (item.data.length + ITEM_OVERHEAD_BYTES)
+  }
+
   /** The request, new or already known; null where `source` has too many that wait. */
   add(item: Item, source: number, tick: number): PendingRequest | null {
     const known = this.#pending.get(item.id)
@@ -63,20 +75,21 @@ export class RequestPool {
     if (account.requests >= REQUESTS_PER_SOURCE_MAX || account.bytes + item.data.length > REQUEST_BYTES_PER_SOURCE_MAX) return null
     account.requests++
     account.bytes += item.data.length
-    const request = { item, source, tokens: [], reads: [], sinceTick: tick, sentAtTick: null, sentCount: 0, isAssigned: false }
+    const request = { item, source, tokens: [], reads: [], sinceTick: tick, sentAtTick: null, ticksAsOldest: 0, isAssigned: false }
     this.#pending.set(item.id, request)
     this.#unsent++
+    this.#countRepeatable(request, 1)
     return request
   }
 
   markSent(request: PendingRequest, tick: number): void {
     if (request.sentAtTick === null && !request.isAssigned) this.#unsent--
     request.sentAtTick = tick
-    request.sentCount++
   }
 
   markAssigned(request: PendingRequest): void {
     if (request.sentAtTick === null && !request.isAssigned) this.#unsent--
+    if (!request.isAssigned) this.#countRepeatable(request, -1)
     request.isAssigned = true
   }
 
@@ -86,6 +99,7 @@ export class RequestPool {
     this.#pending.delete(id)
     if (request.sentAtTick === null && !request.isAssigned) this.#unsent--
     const account = this.#accounts[request.source] as Account
+    if (!request.isAssigned) this.#countRepeatable(request, -1)
     account.requests--
     account.bytes -= request.item.data.length
     return request
@@ -96,7 +110,8 @@ export class RequestPool {
     this.#unsent = this.#pending.size
     for (const request of this.#pending.values()) {
       request.sentAtTick = null
-      request.sentCount = 0
+      request.ticksAsOldest = 0
+      if (request.isAssigned) this.#countRepeatable(request, 1)
       request.isAssigned = false
     }
   }

@@ -66,6 +66,8 @@ export function receiveRequest(state: PbftState, sender: number, message: Reques
   for (const item of items) {
     if (item.data.length > state.config.limits.commandBytesMax || !isAuthentic(state, item)) continue
     if (state.window.has(item.id)) continue
+    // No window stops markers and repeats, so a liar has an endless supply. One batch of them may wait; a correct sender retries the rest.
+    if (item.kind !== 'command' && state.pool.repeatableBytes(sender) >= state.config.limits.appendBytesMax) continue
     state.pool.add(item, sender, state.ticks)
   }
 }
@@ -87,9 +89,13 @@ export function passOnAgain(state: PbftState): void {
   if (state.phase !== 'active' || state.isBehind) return
   const age = RETRANSMIT_HEARTBEATS * state.config.timing.heartbeatTicks
   const due = [...state.pool.values()].filter((request) => !request.isAssigned && request.sentAtTick !== null && state.ticks - request.sentAtTick >= age)
-  const others = state.group.replicas.map((_, i) => i).filter((i) => i !== state.me)
-  sendRequests(state, due.filter((request) => request.source === state.me), others)
-  if (!state.isPrimary) sendRequests(state, due.filter((request) => request.source !== state.me), [state.primary])
+  // The oldest request goes first: the primary may have room for one batch only.
+  const oldest = state.pool.oldest()
+  if (oldest === null || due.length === 0) return
+  if (due[0] !== oldest) due.unshift(oldest)
+  const backups = state.group.replicas.map((_, i) => i).filter((i) => i !== state.me && i !== state.primary)
+  sendRequests(state, due.filter((request) => request.source === state.me), backups)
+  if (!state.isPrimary) sendRequests(state, due, [state.primary])
 }
 
 function sendRequests(state: PbftState, requests: readonly PendingRequest[], to: readonly number[]): void {

@@ -81,8 +81,10 @@ export class PbftState {
   phase: 'active' | 'changing' = 'active'
   /** Ticks without progress in this phase. */
   timer = 0
-  /** View changes since something was last executed. */
+  /** Doublings of the timeout: each view change adds one, and fast execution takes them back. */
   attempts = 0
+  /** Commit time: ticks from the pre-prepare to the execution, as last measured. */
+  commitTicks = 0
   viewSinceTick = 0
   /** The last view in which the primary was proven to lie, and the proof. */
   accusedView = -1
@@ -207,7 +209,7 @@ export class PbftState {
     return this.isDiskBehind || this.installing !== null || this.transfer !== null || this.executed < this.stable.sequence
   }
 
-  /** Doubled with every view change that led to nothing. */
+  /** Ticks without progress until this replica gives up on a view. */
   get timeoutTicks(): number {
     return TIMEOUT_ELECTIONS * this.config.timing.electionTicks * 2 ** Math.min(this.attempts, DOUBLINGS_MAX)
   }

@@ -43,10 +43,23 @@ function watchPrimary(state: PbftState): void {
   }
   state.timer++
   if (state.timer >= state.timeoutTicks) return suspect(state, 'nothing was executed in time')
-  const oldest = state.pool.oldest()
-  if (oldest === null) return
-  const age = state.ticks - Math.max(oldest.sinceTick, state.viewSinceTick)
-  if (age >= STARVATION_TIMEOUTS * state.timeoutTicks) suspect(state, 'a request starved while others were executed')
+  if (tickOldest(state) >= STARVATION_TIMEOUTS * state.timeoutTicks) suspect(state, 'a request starved while others were executed')
+}
+
+/**
+ * Counts a tick for the oldest request of each source, and returns the highest count. Time behind older requests of the same source does not count:
+ * a long queue is no fault of the primary. Sources count separately, so that a liar cannot hide a starved request behind its own requests.
+ */
+function tickOldest(state: PbftState): number {
+  const counted = new Set<number>()
+  let longest = 0
+  for (const request of state.pool.values()) {
+    const source = request.tokens.length > 0 ? state.me : request.source
+    if (counted.has(source)) continue
+    counted.add(source)
+    longest = Math.max(longest, ++request.ticksAsOldest)
+  }
+  return longest
 }
 
 /**

@@ -114,7 +114,7 @@ export const PLANTED_PBFT_BUGS = [
     edits: [
       { file: 'src/core/pbft/requests.ts', text: 'addOwn(state, item, token)', instead: 'state.timer = 0, addOwn(state, item, token)' },
       { file: 'src/core/pbft/requests.ts', text: 'if (items === null) return', run: 'if (items === null) return; state.timer = 0' },
-      { file: 'src/core/pbft/timers.ts', text: 'oldest === null', instead: 'true' },
+      { file: 'src/core/pbft/timers.ts', text: 'tickOldest(state)', instead: '0' },
     ],
   },
   {
@@ -131,7 +131,7 @@ export const PLANTED_PBFT_BUGS = [
   {
     id: 'pbft/starved-request-not-noticed', protocol: 'pbft', what: 'A replica is content with its primary as long as anything is executed.',
     violates: 'Progress of a client that the primary starves.', profile: 'cunning',
-    edits: [{ file: 'src/core/pbft/timers.ts', text: 'oldest === null', instead: 'true' }],
+    edits: [{ file: 'src/core/pbft/timers.ts', text: 'tickOldest(state)', instead: '0' }],
   },
   {
     id: 'pbft/view-changes-of-any-view', protocol: 'pbft', what: 'The view changes inside a new-view may be of earlier views.',
