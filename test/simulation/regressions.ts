@@ -36,6 +36,12 @@ const GIVEN_UP_TOO_SOON = 'A replica that had fallen behind gave up on whoever s
 const LEFT_BEFORE_DURABLE = 'A primary was asked to hand over the moment its view began, and left it before its new-view was durable. The others heard of it all the same, but the record of ' +
   'what it had said did not: a correct replica seemed to count a statement that nobody had made.'
 
+const OUTRUN = 'A liar kept the group busy with markers. Every source replaced its snapshot before a replica that was behind had fetched all chunks, so that replica never caught up.'
+
+const FLOODED = 'A liar sent markers faster than the group could order them. Requests waited so long in the queue that replicas gave up on one correct primary after another.'
+
+const TIMEOUT_RESET = 'A request took longer than the base timeout. Each view change doubled the timeout and the first execution reset it, so every view ended after its first batches.'
+
 /** Each was seen to fail with its bug put back. Plans are drawn from seeds: where drawing changes, the bug is put back and seeds that show it are chosen anew. */
 export const REGRESSIONS: readonly Regression[] = [
   { protocol: 'raft', seed: 66, story: TOKENS },
@@ -53,4 +59,8 @@ export const REGRESSIONS: readonly Regression[] = [
   { protocol: 'paxos', seed: 20, profile: 'timeouts', story: NEVER_LONG_ENOUGH },
   { protocol: 'pbft', seed: 155, profile: 'timeouts', story: GIVEN_UP_TOO_SOON },
   { protocol: 'pbft', seed: 551, profile: 'moments', story: LEFT_BEFORE_DURABLE },
+  { protocol: 'pbft', seed: 123, profile: 'transfers', story: OUTRUN },
+  { protocol: 'pbft', seed: 123, profile: 'timeouts', story: FLOODED },
+  { protocol: 'pbft', seed: 626, profile: 'timeouts', story: TIMEOUT_RESET },
+  { protocol: 'pbft', seed: 906, profile: 'timeouts', story: TIMEOUT_RESET },
 ]
