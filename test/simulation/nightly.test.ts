@@ -1,7 +1,7 @@
 /** What is run every night holds what it promises: no cell of the ledger is left to chance, and what is aimed at is hit. */
 import { describe, expect, it } from 'vitest'
 import type { ProtocolName } from '../../src/core/machine'
-import { nightlyInWords } from '../../src/main/cli/sim/words'
+import { nightlyInWords, nightlyRunInWords } from '../../src/main/cli/sim/words'
 import { isClean, type NightlyReport } from '../../src/main/cli/sim/nightly'
 import { CampaignSummary, DEEDS, drawPlan, isAimed, NIGHTLY, possibleCells, possibleDeeds, PROTOCOLS, runSeed, Simulation, type Phase, type Profile } from '../../src/sim'
 
@@ -90,6 +90,14 @@ describe('the report of a night', () => {
     expect(isClean(report)).toBe(false)
     expect(nightlyInWords(report)).toMatch(/✗ empty: crash in idle · .*change-members in state-transfer · .*fail-stop/)
     expect(report.fewest).toEqual({ cell: 'crash in idle', times: 0 })
+  })
+
+  it('names every violating seed of a campaign with its invariant', () => {
+    const outcome = runSeed('raft', 1, { profile: 'calm', faults: [] }, false)
+    const summary = new CampaignSummary('raft')
+    for (const [seed, invariant] of [[7, 'Progress'], [9, 'Convergence']] as const) summary.add({ ...outcome, seed, violation: { invariant, source: '', atMs: 1, nodeId: null, message: 'Late.' } })
+    const lines = nightlyRunInWords({ name: 'calm', profile: 'calm', seeds: 2, report: summary.report(1, 1) }).split('\n')
+    expect(lines).toEqual([expect.stringContaining('2 violations'), '  seed 7: Progress: Late.', '  seed 9: Convergence: Late.'])
   })
 
   it('is clean with a full ledger, and not where anything was violated', () => {

@@ -7,9 +7,9 @@ import { EXIT, type ExitCode } from '../exit-codes'
 import { failed, type Outcome } from '../outcome'
 import { parseInteger } from '../quantities'
 import type { PlantedBug } from './jobs'
-import { isClean, runNightly } from './nightly'
+import { isClean, runNightly, type NightlyHost } from './nightly'
 import { jobsOf, runCampaign, runPlanted, SIM_LIMITS, type SimOptions } from './run'
-import { campaignInWords, drawnInWords, failureInWords, nightlyInWords, plantedInWords } from './words'
+import { campaignInWords, drawnInWords, failureInWords, nightlyInWords, nightlyRunInWords, plantedInWords } from './words'
 import { writeTrace } from './trace'
 
 export interface SimEnvironment {
@@ -130,7 +130,13 @@ async function nightly(given: Given, options: SimOptions, environment: SimEnviro
     return failed({ code: 'usage', message: '--nightly has a list of its own.', hint: 'Give it --protocol, --seeds, --seed, --seconds, --jobs, --verify, --shrink or --json.' })
   }
   const isJson = given.json === true
-  const host = { workerFile: environment.workerFile, stop: environment.stop(), progress: progressOf(environment, isJson) }
+  const host: NightlyHost = {
+    workerFile: environment.workerFile, stop: environment.stop(), progress: progressOf(environment, isJson),
+    onCampaign: (ended) => {
+      clear(environment, isJson)
+      if (!isJson) environment.write.out(`${ended.report.protocol} ${nightlyRunInWords(ended)}\n`)
+    },
+  }
   const asked = { ...options, protocols: given.protocol === undefined ? PROTOCOLS : [given.protocol], seedsMax: given.seeds === undefined ? null : options.seeds }
   const reports = await runNightly(asked, host, (report) => {
     clear(environment, isJson)

@@ -30,9 +30,14 @@ export interface NightlyReport {
   readonly fullAfterSeeds: number | null
 }
 
+export interface NightlyHost extends SimHost {
+  /** Called as each campaign ends, before any shrinking, which can take long. */
+  readonly onCampaign: (run: Omit<NightlyRun, 'shrunk'>) => void
+}
+
 export const isClean = ({ joint }: NightlyReport): boolean => joint.violations.length === 0 && joint.coverage.missing.length === 0
 
-export async function runNightly(options: NightlyOptions, host: SimHost, onReport: (report: NightlyReport) => void): Promise<readonly NightlyReport[]> {
+export async function runNightly(options: NightlyOptions, host: NightlyHost, onReport: (report: NightlyReport) => void): Promise<readonly NightlyReport[]> {
   const reports: NightlyReport[] = []
   const endsAtMs = options.secondsMax === null ? null : performance.now() + options.secondsMax * 1000
   let left = options.protocols.reduce((sum, protocol) => sum + NIGHTLY[protocol].length, 0)
@@ -47,7 +52,7 @@ export async function runNightly(options: NightlyOptions, host: SimHost, onRepor
   return reports
 }
 
-async function runList(protocol: ProtocolName, options: NightlyOptions, host: SimHost, share: () => number | null): Promise<NightlyReport> {
+async function runList(protocol: ProtocolName, options: NightlyOptions, host: NightlyHost, share: () => number | null): Promise<NightlyReport> {
   const joint = new CampaignSummary(protocol)
   const begun = performance.now()
   const runs: NightlyRun[] = []
@@ -63,6 +68,7 @@ async function runList(protocol: ProtocolName, options: NightlyOptions, host: Si
         joint.add(outcome)
         if (fullAfterSeeds === null && joint.missing().length === 0) fullAfterSeeds = joint.seeds
       },
+      (ended) => { host.onCampaign({ name, profile, seeds, report: ended }) },
     )
     coreSeconds += report.coreSeconds
     runs.push({ name, profile, seeds, report, shrunk })

@@ -54,7 +54,7 @@ function* seedJobs(options: SimOptions): Generator<Job> {
 }
 
 export async function runCampaign(
-  options: SimOptions, host: SimHost, onOutcome: (outcome: SeedOutcome) => void = () => undefined,
+  options: SimOptions, host: SimHost, onOutcome: (outcome: SeedOutcome) => void = () => undefined, onEnd?: (report: CampaignReport) => void,
 ): Promise<CampaignResult> {
   const summary = new CampaignSummary(options.protocol)
   const jobs = seedJobs(options)
@@ -74,6 +74,7 @@ export async function runCampaign(
     },
   })
   const report = summary.report(performance.now() - begun, coreMs)
+  onEnd?.(report)
   const first = report.violations[0]
   if (first === undefined || !options.isShrinking || first.invariant === 'Determinism' || host.stop.aborted) return { report, shrunk: null }
   host.progress(`shrinking seed ${first.seed}`)
