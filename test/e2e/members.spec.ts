@@ -83,7 +83,7 @@ test('a damaged member is shown as such, and refilled from the others out of its
   await expect(actions.getByRole('button', { name: 'Refill from the others…' })).toBeVisible()
   await inBothThemes(page, `members-damaged-${transport}`)
   await goTo(page, 'Incidents')
-  const alert = page.getByRole('article', { name: `The data of ${damaged} is damaged.` })
+  const alert = page.getByRole('article').filter({ hasText: `The data of ${damaged} is damaged.` })
   await inBothThemes(page, `members-damaged-alert-${transport}`)
   await alert.getByRole('button', { name: 'Refill from the others…' }).click()
   const dialog = page.getByRole('alertdialog')

@@ -1,8 +1,8 @@
 /** One night in the real window: a notification, its card, the moment, the report. It begins in English and ends in Chinese. */
-import type { ElectronApplication, Page } from '@playwright/test'
+import type { ElectronApplication, Locator, Page } from '@playwright/test'
 import type { Notification } from 'electron'
 import { expect, screenshotPath, test } from './support'
-import { accessibilityOf, chooseLanguage, goTo, leaderOf, startLocalCluster } from './support/story'
+import { accessibilityOf, chooseLanguage, goTo, leaderOf, sentence, startLocalCluster, termOf } from './support/story'
 
 /** The screen of a test has no notification service: what would be shown there is collected. */
 async function notificationsOf(app: ElectronApplication) {
@@ -20,6 +20,20 @@ async function lookAt(page: Page, name: string): Promise<void> {
   expect((await accessibilityOf(page)).violations).toEqual([])
 }
 
+/** The silence is ended again, so that the end of the incident is told. */
+async function acknowledgeAndSilence(page: Page, card: Locator): Promise<void> {
+  for (const [name, text, shown] of [['Acknowledge', 'on it', /seen [\d:]+on it/], ['Silence…', 'repair', /silent until/]] as const) {
+    await card.getByRole('button', { name }).press('Enter')
+    await page.locator('input:focus').fill(text)
+    await page.keyboard.press('Enter')
+    await expect(card).toContainText(shown)
+    await expect(card).toBeFocused()
+  }
+  await page.screenshot({ path: screenshotPath('night-silenced-en') })
+  await page.getByRole('button', { name: 'End: repair' }).click()
+  await expect(card.getByRole('img', { name: 'Needs you' })).toBeVisible()
+}
+
 test('the leader is killed at night: one notification, one card, the moment and the report', async ({ quorate }) => {
   test.setTimeout(180_000)
   const { page, app } = quorate
@@ -28,10 +42,14 @@ test('the leader is killed at night: one notification, one card, the moment and 
   const copied = () => app.evaluate(({ clipboard }) => clipboard.readText())
   await startLocalCluster(page)
   const leader = await leaderOf(page)
+  const term = await termOf(page)
   const killed = `${leader} was killed in the Lab.`
   await goTo(page, 'Lab')
   const lab = new URL(page.url()).hash.replace(/\w+$/, 'lab')
-  await page.getByRole('group', { name: `Actions on ${leader}` }).getByRole('button', { name: 'Kill' }).click()
+  for (const key of ['k', 'Enter']) await page.getByRole('region', { name: 'Drawing' }).locator(`[data-node="${leader}"]`).press(key)
+  await expect(sentence(page)).toHaveText(new RegExp(`^Writes go on\\. .* ${leader} is down.*losing one more stops writes\\.$`))
+  await expect.poll(() => termOf(page)).toBeGreaterThan(term)
+  await expect(page.getByRole('list', { name: 'What each fault did' })).toContainText(new RegExp(`${leader}.* killed.*Without a leader for [\\d.]+ m?s\\.`))
 
   await expect.poll(notifications.bodies, { timeout: 30_000 }).toEqual([expect.stringContaining(killed)])
   await notifications.pressLast()
@@ -50,6 +68,8 @@ test('the leader is killed at night: one notification, one card, the moment and 
   await goTo(page, 'Events')
   await expect(page.getByRole('main').getByRole('button', { name: killed, expanded: true }).first()).toBeVisible()
   await page.screenshot({ path: screenshotPath('night-events-en') })
+  await page.getByRole('listitem').filter({ hasText: killed }).getByRole('link', { name: 'Open the card' }).first().click()
+  await acknowledgeAndSilence(page, card)
 
   await chooseLanguage(page, 'zh-CN')
   await page.evaluate((hash) => { location.hash = hash }, lab)
@@ -65,5 +85,9 @@ test('the leader is killed at night: one notification, one card, the moment and 
   await past.getByRole('button', { name: '查看那一刻' }).click()
   await expect(drawnDown).toBeVisible()
   await lookAt(page, 'moment-zh-CN')
+  await page.keyboard.press('End')
+  await expect(past).toBeHidden()
+  await page.locator('.time-bar').getByRole('button', { name: `${leader} 在实验室` }).press('Enter')
+  await expect(past).toBeVisible()
   expect(quorate.complaints).toEqual([])
 })

@@ -2,7 +2,7 @@
 import type { Page } from '@playwright/test'
 import { pagesOf } from '../../src/renderer/src/app/cluster-pages'
 import { expect, screenshotPath, test } from './support'
-import { chooseLanguage, goTo, leaderOf, openCluster, sentence, startLoad, startLocalCluster, type Language } from './support/story'
+import { chooseLanguage, goTo, goToLab, leaderOf, openCluster, sentence, startLoad, startLocalCluster, type Language } from './support/story'
 
 const SIZES = [{ width: 1440, height: 900 }, { width: 1024, height: 700 }, { width: 1920, height: 1080 }] as const
 const STATES = ['healthy', 'disturbed', 'stopped'] as const
@@ -66,6 +66,7 @@ test('every page: healthy, disturbed and stopped', { tag: '@pictures' }, async (
   await expect(page.getByRole('article', { name: 'was killed' })).toContainText('firing')
   await picturesOf(page, base, 'disturbed')
 
+  await goToLab(page, 'Options')
   await page.getByRole('button', { name: 'Stop the cluster' }).click()
   await expect(sentence(page)).toHaveText(/^Stopped/, { timeout: 30_000 })
   await picturesOf(page, base, 'stopped')

@@ -1,7 +1,7 @@
-/** A newcomer's first hour: a local cluster, its leader killed, a partition healed, load, and the history found again. */
+/** A newcomer's first hour: a local cluster, a partition healed, load, and the history found again. */
 import type { Page } from '@playwright/test'
 import { expect, screenshotPath, test } from './support'
-import { goTo, goToLab, leaderOf, openCluster, QUORATE, sentence, startLoad, startLocalCluster, termOf } from './support/story'
+import { goTo, goToLab, leaderOf, openCluster, QUORATE, sentence, startLoad, startLocalCluster } from './support/story'
 
 async function keep(page: Page, name: string): Promise<void> {
   await page.screenshot({ path: screenshotPath(name) })
@@ -15,37 +15,6 @@ test('first run offers two ways, and one of them leads to a leader', async ({ qu
   await startLocalCluster(page)
   await expect(sentence(page)).toHaveText(QUORATE)
   await keep(page, `topology-${transport}`)
-})
-
-test('the leader is killed: another leads in a later term, an alert fires, and the member comes back', async ({ quorate }) => {
-  const { page, transport } = quorate
-  await startLocalCluster(page)
-  await expect(sentence(page)).toHaveText(QUORATE)
-  const leader = await leaderOf(page)
-  const term = await termOf(page)
-  await goTo(page, 'Lab')
-  const drawn = page.getByRole('region', { name: 'Drawing' }).locator(`[data-node="${leader}"]`)
-  await drawn.press('k')
-  await drawn.press('Enter')
-  await expect(sentence(page)).toHaveText(new RegExp(`^Writes go on\\. .* ${leader} is down.*losing one more stops writes\\.$`))
-  await expect(page.getByRole('list', { name: 'What each fault did' })).toContainText(new RegExp(`${leader}.* killed.*Without a leader for [\\d.]+ m?s\\.`))
-  await keep(page, `lab-killed-${transport}`)
-
-  await goTo(page, 'Incidents')
-  await expect(page.getByText(new RegExp(`^${leader} does not answer: `)).first()).toBeVisible()
-  await keep(page, `alerts-${transport}`)
-  await goTo(page, 'Consensus')
-  await keep(page, `consensus-killed-${transport}`)
-
-  await goTo(page, 'Lab')
-  await page.getByRole('group', { name: `Actions on ${leader}` }).getByRole('button', { name: 'Start', exact: true }).click()
-  await expect(sentence(page)).toHaveText(QUORATE)
-  expect(await leaderOf(page)).not.toBe(leader)
-  expect(await termOf(page)).toBeGreaterThan(term)
-  await goTo(page, 'Events')
-  await expect(page.getByText(new RegExp(`${leader} stopped answering`)).first()).toBeVisible()
-  await expect(page.getByText(/was elected leader in term/).first()).toBeVisible()
-  await keep(page, `events-${transport}`)
 })
 
 test('load goes on through a partition of the leader, and healing ends it', async ({ quorate }) => {

@@ -71,7 +71,7 @@ const playLabel = computed(() => (time.isLive ? t('shell.time.pause') : time.pla
 .time-bar.at { border-top-color: var(--past); background: var(--past-soft); }
 .controls { display: flex; align-items: center; gap: 2px; }
 .axis { position: relative; flex: 1; min-width: 90px; margin: 6px 8px 0; }
-.lane { position: absolute; inset: 2px 0 auto; height: 9px; pointer-events: none; }
+.lane { position: absolute; inset: 3px 0 auto; height: 7px; pointer-events: none; }
 .live { display: inline-flex; align-items: center; gap: 6px; height: var(--control-s); padding: 0 var(--space-2); border: 1px solid var(--line-control); border-radius: var(--radius-m); background: transparent; color: var(--text-1); font-size: var(--text-s); font-weight: var(--weight-medium); }
 .live:hover { background: var(--surface-hover); }
 .live.on { border-color: var(--state-ok); color: var(--state-ok); }

@@ -34,7 +34,8 @@ const seen = computed(() => own.value.flatMap(({ acknowledged }) => acknowledged
 const silentUntilMs = computed(() => Math.min(...own.value.map(({ silencedUntilMs }) => silencedUntilMs ?? Infinity)))
 const damaged = computed(() => own.value.flatMap(({ code, nodeId }) => (code === 'member-damaged' && nodeId !== null ? [nodeId] : [])))
 
-const isUnfolded = ref(props.leading && !props.brief)
+const wantsUnfolded = ref<boolean | null>(null)
+const isUnfolded = computed(() => wantsUnfolded.value ?? (props.leading && !props.brief))
 const steps = computed(() => props.incident.parts.filter(({ kind }) => kind !== 'link' && kind !== 'alert').slice(0, STEPS_MAX))
 const counted = computed(() => (['alert', 'election', 'link'] as const).filter((kind) => props.incident.counts[kind] > 0).map((kind) => t(`incidents.counts.${kind}`, props.incident.counts[kind])))
 function noteOf({ alertId, atMs }: IncidentPart): string {
@@ -102,7 +103,7 @@ async function acknowledge(): Promise<void> {
     </div>
     <IncidentParts v-if="brief && steps.length > 0" class="section" :parts="steps" :view-ms="time.viewMs" @open="open" />
     <div v-if="incident.parts.length > (brief ? steps.length : 0)" class="section">
-      <button type="button" class="fold" :aria-expanded="isUnfolded" @click="isUnfolded = !isUnfolded">
+      <button type="button" class="fold" :aria-expanded="isUnfolded" @click="wantsUnfolded = !isUnfolded">
         <ChevronRight :size="13" aria-hidden="true" />{{ counted.length > 0 ? t('incidents.parts', { list: counted.join(t('incidents.comma')) }) : t('incidents.course') }}
       </button>
       <template v-if="isUnfolded">

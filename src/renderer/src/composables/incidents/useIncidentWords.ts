@@ -12,7 +12,7 @@ export function useIncidentWords() {
   const format = useFormat()
   const clusters = useClusters()
   const dated = (atMs: number): string => new Date(atMs).toLocaleString(locale.value, { dateStyle: 'medium', timeStyle: 'long', hourCycle: 'h23' })
-  const told = (sentences: Incident['what']): string => sentences.map(say).join(' ')
+  const told = (sentences: Incident['what']): string => sentences.map(say).join(' ').replaceAll('。 ', '。')
   return {
     head: ({ what }: Incident): string => told(what.slice(0, 1)),
     rest: ({ what }: Incident): string => told(what.slice(1)),

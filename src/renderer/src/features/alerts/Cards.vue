@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { CheckCheck } from 'lucide-vue-next'
 import type { AlertState } from '../../../../contract/health'
 import type { Incident } from '../../../../contract/incidents'
-import { useFormat, useSentence } from '../../composables'
+import { useFormat } from '../../composables'
 import IncidentCard from '../../composables/incidents/IncidentCard.vue'
 import IncidentLine from '../../composables/incidents/IncidentLine.vue'
 import LastWeek from '../../composables/incidents/LastWeek.vue'
@@ -19,13 +19,11 @@ const props = defineProps<{
 const emit = defineEmits<{ silence: [incident: Incident]; refill: [nodeId: string] }>()
 const LINES = { earlier: 5, page: 50 } as const
 const { t } = useI18n()
-const say = useSentence()
 const format = useFormat()
 const choose = ({ id }: Incident): void => void (chosen.value = { id })
 const linesMax = ref<number>(props.onlyPast ? LINES.page : LINES.earlier)
 const lines = computed(() => props.past.filter(({ id }, at) => at < linesMax.value || id === chosen.value?.id))
 const cards = computed(() => [...props.open, ...props.lone])
-const pending = computed(() => props.alerts.filter(({ phase }) => phase === 'pending'))
 const calm = computed(() => (props.past.length === 0 ? t('incidents.nothingOpen') : t('incidents.nothingOpenSince', { when: format.value.when(Math.max(...props.past.map(({ untilMs }) => untilMs ?? 0))) })))
 
 const root = useTemplateRef<HTMLElement>('root')
@@ -59,9 +57,6 @@ watch(() => props.past, (past, before) => {
         <li v-if="past.length === 0" class="end faint">{{ t('incidents.nonePast') }}</li>
         <li v-if="past.length > lines.length" class="end"><Button size="s" @press="linesMax += LINES.page">{{ t('incidents.more') }}</Button></li>
       </ul>
-    </Panel>
-    <Panel v-if="!onlyPast && pending.length > 0" :heading="t('incidents.pending')">
-      <p v-for="alert of pending.slice(0, LINES.page)" :key="alert.id"><time class="faint">{{ format.when(alert.sinceMs) }}</time> {{ say(alert.sentence) }}</p>
     </Panel>
   </div>
 </template>

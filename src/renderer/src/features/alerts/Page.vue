@@ -17,6 +17,7 @@ import Receivers from './Receivers.vue'
 import RuleTable from './RuleTable.vue'
 import SilenceForm from './SilenceForm.vue'
 import SilenceList from './SilenceList.vue'
+import Watched from './Watched.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const VIEWS = ['open', 'past', 'silences', 'rules'] as const
@@ -97,10 +98,13 @@ onScopeDispose(useRouter().afterEach(({ query }) => follow(query)))
         />
         <LoadingState v-else-if="!failure" />
       </div>
-      <div v-if="form || view !== 'silences'" class="column">
+      <div class="column">
         <SilenceForm v-if="form" :key="JSON.stringify(form)" :cluster-id="clusterId" v-bind="form" @draft="draft = $event" @close="close" />
         <Receivers v-if="view === 'rules'" :cluster-id="clusterId" />
-        <SilenceList v-else-if="view !== 'silences'" :cluster-id="clusterId" />
+        <template v-else>
+          <SilenceList v-if="view !== 'silences'" :cluster-id="clusterId" />
+          <Watched v-if="!form" :cluster-id="clusterId" :alerts="alerts" />
+        </template>
       </div>
     </div>
     <MemberDialog v-model="asking" :sandbox="sandbox" :cluster="info?.name ?? ''" :critical="info?.critical ?? false" :members="derivation?.topology.nodes ?? []" />
