@@ -68,4 +68,5 @@ time { color: var(--text-3); }
 .effect { font-size: var(--text-l); font-weight: var(--weight-medium); }
 .undo { display: flex; flex-wrap: wrap; gap: var(--space-1); }
 .several { grid-column: 2 / -1; }
+@media (max-width: 1200px) { .effect { font-size: var(--text-m); } }
 </style>

@@ -61,7 +61,7 @@ const sliders = computed(() => [
 <style scoped>
 .form { display: flex; flex-direction: column; gap: var(--space-2); }
 .ends { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2); }
-.measure { display: grid; grid-template-columns: 84px minmax(0, 1fr) 84px; gap: var(--space-3); align-items: center; }
+.measure { display: grid; grid-template-columns: 62px minmax(0, 1fr) 72px; gap: var(--space-2); align-items: center; }
 .label { font-size: var(--text-s); color: var(--text-2); }
 output { text-align: right; font-variant-numeric: tabular-nums; }
 .off { opacity: 0.5; }

@@ -21,6 +21,8 @@ provideCrosshair()
 
 /** The history is read again only after the moment has moved some way, so a little more of it is read. */
 const SPARE_MS = 3_000
+/** The scale of the throughput, as a multiple of the rate asked for. */
+const HEADROOM = 1.5
 // Samples are taken over with the clock, so that the charts are drawn once a second.
 const state = shallowRef(props.load.state.value)
 watch([() => time.nowMs, () => props.load.isRunning.value], () => (state.value = props.load.state.value))
@@ -44,7 +46,7 @@ const meters = computed(() => {
     { id: 'throughput', name: t('lab.load.throughput'), points: minute('load-operations-per-second'), text: rate, unit: '/s', note: asked && t('cockpit.asked', { rate: rate(asked) }) },
     { id: 'latency', name: 'p99', points: minute('load-p99-ms'), text: milliseconds, unit: '', note: p50 && `p50 ${p50}` },
     { id: 'trouble', name: t('lab.load.totalErrors'), points: trouble, text: rate, unit: '/s', note: unanswered && t('cockpit.unanswered', { rate: unanswered }) },
-  ].map((meter) => ({ ...meter, series: [{ id: meter.id, label: meter.name, colour: 1, points: meter.points }] }))
+  ].map((meter) => ({ ...meter, ceiling: meter.id === 'throughput' && asked ? asked * HEADROOM : 10, series: [{ id: meter.id, label: meter.name, colour: 1, points: meter.points }] }))
 })
 const ticks = computed(() => [METER_SPAN_MS, METER_SPAN_MS / 2, 0].map((agoMs) => (time.isLive ? t('cockpit.ago', agoMs / 1_000) : format.value.clock(time.atMs - agoMs))))
 const marks = computed(() => props.rows.flatMap(({ number, incident }) => (incident?.parts ?? []).filter(({ kind }) => kind === 'fault').map(({ atMs, sentence }) => (
@@ -64,7 +66,7 @@ const marks = computed(() => props.rows.flatMap(({ number, incident }) => (incid
       </div>
       <TimeChart
         :label="t(`lab.load.charts.${meter.id}`)" :series="meter.series" :marks="marks" :from-ms="time.atMs - METER_SPAN_MS" :to-ms="time.atMs" :locale="locale" :format-value="meter.text"
-        :no-value-text="t('page.noValue')" :ceiling-at-least="10" bare @seek="time.goTo"
+        :no-value-text="t('page.noValue')" :ceiling-at-least="meter.ceiling" bare @seek="time.goTo"
       />
     </div>
     <p class="axis" aria-hidden="true"><small v-for="tick of ticks" :key="tick">{{ tick }}</small></p>
@@ -78,12 +80,12 @@ const marks = computed(() => props.rows.flatMap(({ number, incident }) => (incid
 </template>
 
 <style scoped>
-.meters { display: flex; flex-direction: column; border: 1px solid var(--line); border-radius: var(--radius-l); background: var(--surface-2); overflow: clip; }
+.meters { display: flex; flex-direction: column; border: 1px solid var(--line); border-radius: var(--radius-l); background: var(--surface-2); overflow: hidden auto; }
 .meters > * + * { border-top: 1px solid var(--line); }
 .idle { display: flex; align-items: center; justify-content: space-between; gap: var(--space-2); padding: 6px var(--space-3); font-weight: var(--weight-medium); }
-.meter { display: grid; grid-template: minmax(0, 1fr) / 116px minmax(0, 1fr); flex: 1; min-height: 72px; padding: var(--space-1) var(--space-3); }
+.meter { display: grid; grid-template: minmax(0, 1fr) / 116px minmax(0, 1fr); flex: 1; min-height: 66px; padding: var(--space-1) var(--space-3); }
 .meters .axis { display: flex; justify-content: space-between; padding: 0 var(--space-3) 2px calc(116px + var(--space-3)); border: 0; }
-.reading { display: flex; flex-direction: column; white-space: nowrap; }
+.reading { display: flex; flex-direction: column; white-space: nowrap; line-height: 1.3; }
 h2 { font-size: var(--text-s); font-weight: var(--weight-medium); color: var(--text-2); }
 dl { display: flex; flex-wrap: wrap; gap: 0 var(--space-3); padding: var(--space-1) var(--space-3); font-size: var(--text-s); font-variant-numeric: tabular-nums; }
 dl div { display: flex; gap: var(--space-1); }

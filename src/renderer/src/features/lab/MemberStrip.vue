@@ -21,7 +21,7 @@ const cells = computed(() => props.nodes.map((node) => ({ node, process: props.s
     <li v-for="{ node, process } of cells" :key="node.id">
       <p class="who" :title="node.roleText"><svg width="15" height="15" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="node.glyph" /></svg><b>{{ node.name }}</b><span>{{ node.roleText }}</span></p>
       <template v-if="process">
-        <small :title="process.reason">{{ process.pid === null ? t(`lab.states.${process.state}`) : t('cockpit.pid', { pid: process.pid }) }}</small>
+        <small :title="process.reason">{{ process.pid === null ? t('cockpit.noPid') : t('cockpit.pid', { pid: process.pid }) }}</small>
         <div class="actions" role="group" :aria-label="t('sandbox.actions.label', { name: node.id })">
           <!-- By place, so that the focus stays when Kill becomes Start. -->
           <Button

@@ -75,9 +75,9 @@ async function onKey(event: KeyboardEvent, id: string): Promise<void> {
 <style scoped>
 .editor { display: flex; flex-direction: column; gap: var(--space-2); }
 .groups { display: flex; gap: var(--space-2); overflow-x: auto; }
-.group { display: flex; flex-direction: column; gap: var(--space-1); flex: 1; min-width: 88px; min-height: 96px; padding: var(--space-2); border: 1px dashed var(--line-strong); border-radius: var(--radius-m); }
+.group { display: flex; flex-wrap: wrap; align-content: start; gap: var(--space-1); flex: 1; min-width: 88px; min-height: 84px; padding: var(--space-1) 6px; border: 1px dashed var(--line-strong); border-radius: var(--radius-m); }
 .group.over { background: var(--surface-selected); border-color: var(--accent); }
-h3 { margin: 0; font-size: var(--text-s); font-weight: var(--weight-medium); color: var(--text-3); }
+h3 { width: 100%; font-size: var(--text-s); font-weight: var(--weight-medium); color: var(--text-3); }
 .member { height: var(--control-s); background: var(--surface-2); border: 1px solid var(--line-control); border-radius: var(--radius-s); cursor: grab; }
 .member:hover { background: var(--surface-hover); }
 .verdict { font-size: var(--text-s); color: var(--text-2); }

@@ -123,7 +123,7 @@ defineExpose({ zoomBy: (factor: number) => view.zoomBy(factor, { x: room.value.w
       <g v-for="region of layout.regions" :key="region.domain" class="region" :class="{ lost: isLost(region.domain) }">
         <!-- Twice around: a polygon of one corner is not drawn. -->
         <polygon :points="region.outline.concat(region.outline).map((point) => `${point.x},${point.y + REGION_DOWN_PX}`).join(' ')" />
-        <text :x="region.label.x" :y="region.label.y" text-anchor="middle" dominant-baseline="middle">{{ region.domain }}</text>
+        <text :x="region.label.x" :y="region.label.y + REGION_DOWN_PX" text-anchor="middle" dominant-baseline="middle">{{ region.domain }}</text>
       </g>
       <line v-for="one of followLines" :key="one.key" class="follows" :x1="one.start.x" :y1="one.start.y" :x2="one.end.x" :y2="one.end.y" />
       <DrawingLinks
