@@ -9,11 +9,13 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   await expect(page.getByText('Four replicas: one may fail or lie.')).toBeVisible()
   await page.getByRole('button', { name: 'Start a local 4-node cluster' }).click()
   await expect(sentence(page)).toHaveText(allAgree(4, 'view'), { timeout: 60_000 })
-  const primary = /(n\d) leads/.exec(await sentence(page).innerText())?.[1] ?? ''
   await goTo(page, 'Consensus')
   await expect(page.getByText(/View \d+/).first()).toBeAttached()
 
   await goTo(page, 'Lab')
+  // Read last: a busy machine changes views by itself.
+  await expect(sentence(page)).toHaveText(allAgree(4, 'view'), { timeout: 60_000 })
+  const primary = /(n\d) leads/.exec(await sentence(page).innerText())?.[1] ?? ''
   await page.getByLabel(`Behaviour of ${primary}`).selectOption({ label: 'Equivocates' })
   await expect(page.getByText('A liar needs load')).toBeVisible()
   await startLoad(page)
@@ -21,7 +23,7 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   await expect(page.getByText('1 lies; 1 of 4 may.')).toBeVisible()
   // Whichever is told first: that it broke the protocol, or that it fell behind the others.
   await expect(sentence(page)).toHaveText(/^Writes go on\. .*losing one more stops writes\.$/, { timeout: 60_000 })
-  await expect(page.locator('dl').getByText('Lies outvoted', { exact: true }).locator('xpath=following-sibling::dd')).not.toHaveText('0', { timeout: 30_000 })
+  await expect(page.locator('dl').getByText('Lies outvoted', { exact: true }).locator('xpath=following-sibling::dd')).not.toHaveText('0', { timeout: 60_000 })
   await inBothThemes(page, 'protocols-lab-liar')
   await goTo(page, 'Incidents')
   await expect(page.getByText(new RegExp(`^${primary} broke the protocol, according to `)).first()).toBeVisible({ timeout: 30_000 })
