@@ -1,7 +1,7 @@
 /** The `quorate` command as people and programs run it: a process, its output and its exit code. */
 import fs from 'node:fs'
 import path from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { built } from './support/built'
 import { EtcdTestCluster, etcdInstalled } from './support/etcd-cluster'
 import { freePorts } from './support/ports'
@@ -113,6 +113,9 @@ describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
 
   test('a member down is at risk; two down is no quorum', async () => {
     const target = `etcd://${etcd.endpoints.join(',')}`
+    const [lines, documents] = [quorate(['observe', target, '--watch']), quorate(['observe', target, '--watch', '--json'])]
+    onTestFinished(() => [lines, documents].forEach(({ child }) => child.kill()))
+    await until('both watch', 20_000, () => lines.told.stdout.includes('3 of 3') && documents.told.stdout.includes('3 of 3'))
     await etcd.kill('n1')
     const risky = await until('the two that are left agree', 15_000, async () => {
       const ended = await run('observe', target, '--json')
@@ -126,6 +129,11 @@ describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
     })
     expect(lost.summary.state).toBe('no-quorum')
     expect(lost.nodes.filter((node) => node.reachability === 'refused')).toHaveLength(2)
+    await until('both have told it', 15_000, () => [lines, documents].every(({ told }) => told.stdout.includes('1 of 3 voters answers')))
+    for (const { child } of [lines, documents]) child.kill('SIGINT')
+    expect(await Promise.all([lines.ended, documents.ended])).toMatchObject([{ code: 0, stderr: '' }, { code: 0, stderr: '' }])
+    expect(lines.told.stdout).toMatch(/^\d\d:\d\d:\d\d Writes go on\. n\d leads \(term.*\n\S+ Writes have stopped/s)
+    expect(documents.told.stdout.trim().split('\n').map((line) => parse(line).summary.state).at(-1)).toBe('no-quorum')
   })
 
   test('a certificate where none is expected', async () => {

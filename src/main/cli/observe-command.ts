@@ -10,9 +10,11 @@ import { acceptNewOption, allowCommandsOption, sshConfigOption, sshOptions, type
 import { failed } from './outcome'
 import { parseInteger } from './quantities'
 import { parseTarget } from './target'
+import type { Watcher } from './watch'
 
 interface Options extends GivenSshOptions {
   readonly json?: boolean
+  readonly watch?: boolean
   readonly timeout: string
   readonly data: string
   readonly ca?: string
@@ -39,10 +41,11 @@ async function readPassword(file: string | undefined, environment: NodeJS.Proces
 
 const ADDRESSES = KNOWN_ENGINES.map(({ id, tlsScheme }) => `${id}://host:port[,host:port…], ${tlsScheme}://… for TLS`).join(', ')
 
-export function observeCommand(fallback: string, environment: NodeJS.ProcessEnv, finish: Finish): Command {
+export function observeCommand(fallback: string, environment: NodeJS.ProcessEnv, watcher: () => Watcher, finish: Finish): Command {
   return new Command('observe').description('ask every member of a cluster once, and tell what each says and what follows')
     .argument('<target>', `${ADDRESSES}, or the name of a cluster that a running console knows`)
     .option('--json', 'print JSON as described in docs/json.md')
+    .option('--watch', 'go on, and print a line at each change (with --json: one document a line); ends with Ctrl-C')
     .option('--timeout <ms>', 'how long a member may take to answer', '1500')
     .option('--ca <file>', 'certificate authority of the cluster (PEM)')
     .option('--cert <file>', 'client certificate (PEM)').option('--key <file>', 'its private key (PEM)')
@@ -61,7 +64,7 @@ export function observeCommand(fallback: string, environment: NodeJS.ProcessEnv,
       const given = { ca, cert, key, serverName, user, password: password.value, via, sshConfig }
       const target = parseTarget(text, Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)))
       if (!target.ok) { finish(failed(target.error)); return }
-      finish(await observe(target.value, { json: options.json === true, timeoutMs: timeoutMs.value, dataDirectory: options.data, acceptNew, allowCommands }))
+      finish(await observe(target.value, { json: options.json === true, watcher: options.watch === true ? watcher() : null, timeoutMs: timeoutMs.value, dataDirectory: options.data, acceptNew, allowCommands }))
     })
     .addHelpText('after', `
 Examples:
@@ -70,6 +73,6 @@ Examples:
   $ quorate observe etcds://etcd.example.com:2379 --ca ca.pem --cert client.pem --key client.key
   $ QUORATE_PASSWORD=… quorate observe etcd://10.0.0.1:2379 --user root
   $ quorate observe etcd://10.0.0.5:2379 --via db1
-  $ quorate observe "Local cluster"
+  $ quorate observe "Local cluster" --watch
 ${EXIT_CODES_HELP}`)
 }

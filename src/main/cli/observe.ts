@@ -1,20 +1,23 @@
 /** `quorate observe`: one round of observations, and what follows from them. */
 import type { Target } from '../../contract/engines'
-import { fail, ok, present, type Failure, type Result } from '../../core/base'
+import { ok, present, type Failure, type Result } from '../../core/base'
 import type { ClusterMoment } from '../../core/observation'
-import { asOf, derive, type ClusterDerivation, type ClusterState } from '../../core/observe'
+import { asOf, DEFAULT_THRESHOLDS, derive, NOTHING_EARLIER, remember, type ClusterState } from '../../core/observe'
 import { type Engine, engineOf, loadTls, ObservedCluster, probe } from '../console/engines'
 import { openNetwork, removeDeadTunnels, Tunnels } from '../ssh'
 import { reachConsole } from './console-here'
 import { EXIT, type ExitCode } from './exit-codes'
 import { questionsHere } from './attend'
 import { failed, printed, type Outcome } from './outcome'
-import { observationJson, type ClusterIdentity } from './public-json'
+import { observationJson } from './public-json'
 import { observationTable } from './table'
 import type { ObserveTarget } from './target'
+import { watch, type Look, type Observed, type Watcher } from './watch'
 
 export interface ObserveOptions {
   readonly json: boolean
+  /** Null: look once. */
+  readonly watcher: Watcher | null
   readonly timeoutMs: number
   readonly dataDirectory: string
   /** Hosts that were never seen are trusted from now on. */
@@ -23,42 +26,44 @@ export interface ObserveOptions {
   readonly allowCommands: boolean
 }
 
-interface Observed {
-  readonly cluster: ClusterIdentity
-  readonly moment: ClusterMoment
-  readonly derivation: ClusterDerivation
-  /** Why nobody answered, where nobody did. */
-  readonly failure: Failure | null
-}
+/** What is done with a cluster while the way to it is open. */
+type Use = (look: Look) => Promise<Outcome>
 
 /** Where the members are reached through another host, that one is connected to first: if it is not reached, no member is. */
-async function observeAt(target: Target, { timeoutMs, acceptNew, allowCommands, dataDirectory }: ObserveOptions): Promise<Result<Observed>> {
-  if (target.via === undefined) return observeMembers(target, timeoutMs, null)
+async function observeAt(target: Target, { timeoutMs, acceptNew, allowCommands, dataDirectory }: ObserveOptions, use: Use): Promise<Outcome> {
+  if (target.via === undefined) return observeMembers(target, timeoutMs, null, use)
   removeDeadTunnels()
   const network = openNetwork({ config: target.sshConfig ?? null, questions: questionsHere(allowCommands, dataDirectory), acceptNew })
   try {
     const tunnels = new Tunnels(network, target.via)
     const reached = await tunnels.reach()
-    return reached.ok ? await observeMembers(target, timeoutMs, tunnels) : reached
+    return reached.ok ? await observeMembers(target, timeoutMs, tunnels, use) : failed(reached.error)
   } finally {
     network.close()
   }
 }
 
-async function observeMembers(target: Target, timeoutMs: number, tunnels: Tunnels | null): Promise<Result<Observed>> {
+async function observeMembers(target: Target, timeoutMs: number, tunnels: Tunnels | null, use: Use): Promise<Outcome> {
   const engine = present(engineOf(target), 'an address was made for an engine of the list')
   const tls = await loadTls(target.tls, Date.now())
-  if (!tls.ok) return tls
+  if (!tls.ok) return failed(tls.error)
   const cluster = new ObservedCluster({ clusterId: engine.id, engine, target, tls: tls.value, tunnels, withheld: null, nowMs: Date.now, timeoutMs })
+  const written = `${target.tls === null ? engine.id : engine.tlsScheme}://${target.endpoints.join(',')}`
+  // A round lasts as long as its slowest member: the words of the others are not stale for that.
+  const thresholds = { ...DEFAULT_THRESHOLDS, staleAfterMs: DEFAULT_THRESHOLDS.staleAfterMs + timeoutMs }
+  let earlier = NOTHING_EARLIER
   try {
-    await cluster.observeAll()
-    // Members that the first round told of are asked in a second one; who was asked already is asked again, so that all words are of one time.
-    if (cluster.expected.some((member) => !cluster.moment().observations.some((each) => each.nodeId === member.id))) await cluster.observeAll()
-    const written = `${target.tls === null ? engine.id : engine.tlsScheme}://${target.endpoints.join(',')}`
-    const identity = { target: written, id: cluster.membership.engineClusterId ?? 'unknown', name: written, engine: cluster.engine }
-    const moment = cluster.moment()
-    return ok({ cluster: identity, moment, derivation: derive(moment, Date.now()),
-      failure: moment.observations.some((each) => each.reachability === 'ok') ? null : await whyNobody(engine, target, tunnels) })
+    return await use(async () => {
+      await cluster.observeAll()
+      // Members that the first round told of are asked in a second one; who was asked already is asked again, so that all words are of one time.
+      if (cluster.expected.some((member) => !cluster.moment().observations.some((each) => each.nodeId === member.id))) await cluster.observeAll()
+      const identity = { target: written, id: cluster.membership.engineClusterId ?? 'unknown', name: written, engine: cluster.engine }
+      const moment = cluster.moment()
+      const derivation = derive(moment, Date.now(), thresholds, earlier)
+      const needsReason = earlier === NOTHING_EARLIER && !moment.observations.some((each) => each.reachability === 'ok')
+      earlier = remember(earlier, moment, thresholds)
+      return ok({ cluster: identity, moment, derivation, failure: needsReason ? await whyNobody(engine, target, tunnels) : null })
+    })
   } finally {
     cluster.close()
   }
@@ -74,23 +79,25 @@ export const noConsole = (dataDirectory: string): Failure => ({
   hint: 'Start one with `quorate serve` or `quorate cluster up`, or name its data directory with --data DIR.',
 })
 
-async function observeNamed(name: string, dataDirectory: string): Promise<Result<Observed>> {
+async function observeNamed(name: string, dataDirectory: string, use: Use): Promise<Outcome> {
   const reached = await reachConsole(dataDirectory, { onlyLooks: true })
-  if (reached === null) return { ok: false, error: noConsole(dataDirectory) }
-  if (!reached.ok) return reached
+  if (reached === null) return failed(noConsole(dataDirectory))
+  if (!reached.ok) return failed(reached.error)
   const { client: connection, release } = reached.value
   try {
     const listed = await connection.call('clusters.list', {})
-    if (!listed.ok) return listed
+    if (!listed.ok) return failed(listed.error)
     const found = listed.value.find((each) => each.id === name) ?? listed.value.find((each) => each.name === name)
     if (found === undefined) {
       const known = listed.value.map((each) => each.name).join(', ')
-      return fail('not-found', `The console knows no cluster called ${name}.`, known === '' ? 'It has no clusters yet.' : `It knows: ${known}.`)
+      return failed({ code: 'not-found', message: `The console knows no cluster called ${name}.`, hint: known === '' ? 'It has no clusters yet.' : `It knows: ${known}.` })
     }
-    const view = await connection.call('clusters.view', { clusterId: found.id })
-    if (!view.ok) return view
-    const { moment, derivation, thresholds } = view.value
-    return ok({ cluster: { target: name, id: found.id, name: found.name, engine: found.engine }, moment, derivation: asOf(derivation, Date.now(), thresholds), failure: null })
+    return await use(async () => {
+      const view = await connection.call('clusters.view', { clusterId: found.id })
+      if (!view.ok) return view
+      const { moment, derivation, thresholds } = view.value
+      return ok({ cluster: { target: name, id: found.id, name: found.name, engine: found.engine }, moment, derivation: asOf(derivation, Date.now(), thresholds), failure: null })
+    })
   } finally {
     await release()
   }
@@ -105,12 +112,16 @@ export function exitCodeOfMoment(moment: ClusterMoment, state: ClusterState): Ex
   return answered || state === 'stopped' ? BY_STATE[state] : EXIT.unreachable
 }
 
-export async function observe(target: ObserveTarget, options: ObserveOptions): Promise<Outcome> {
-  const observed = target.kind === 'address' ? await observeAt(target.target, options) : await observeNamed(target.name, options.dataDirectory)
+function tell(observed: Result<Observed>, options: ObserveOptions): Outcome {
   if (!observed.ok) return failed(observed.error)
   const { cluster, moment, derivation, failure } = observed.value
   const text = options.json ? observationJson(cluster, moment, derivation) : observationTable(cluster, moment, derivation)
   if (failure === null) return printed(text, exitCodeOfMoment(moment, derivation.state))
   // One reason for one endpoint is told once; of several, each has its own.
   return options.json || moment.observations.length > 1 ? { ...failed(failure), stdout: `${text}\n` } : failed(failure)
+}
+
+export function observe(target: ObserveTarget, options: ObserveOptions): Promise<Outcome> {
+  const use: Use = async (look) => (options.watcher === null ? tell(await look(), options) : watch(look, options.json, options.watcher))
+  return target.kind === 'address' ? observeAt(target.target, options, use) : observeNamed(target.name, options.dataDirectory, use)
 }

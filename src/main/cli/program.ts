@@ -26,7 +26,7 @@ export interface ProgramOptions extends ClusterCommandOptions {
   readonly write: { readonly out: (text: string) => void; readonly err: (text: string) => void }
   /** A console in this terminal until it is told to stop; resolves with what the command ends with. */
   readonly serve: (request: ServeRequest) => Promise<Outcome>
-  /** What `sim` runs its threads from, and what ends them early. */
+  /** What `sim` runs its threads from, and what ends them, or a watch, early. */
   readonly simulator: { readonly workerFile: string; readonly isTerminal: boolean; readonly stop: () => AbortSignal }
 }
 
@@ -65,7 +65,7 @@ export async function runProgram(argv: readonly string[], options: ProgramOption
     .description('Who leads, in which epoch, how far replication lags, and how many failures a cluster can still take.')
     .version(options.version, '-V, --version')
     .addCommand(serveCommand(options, finish))
-    .addCommand(observeCommand(options.dataDirectory, options.environment, finish))
+    .addCommand(observeCommand(options.dataDirectory, options.environment, () => ({ out: options.write.out, stop: options.simulator.stop() }), finish))
     .addCommand(checkCommand(options.write.err, finish))
     .addCommand(clusterCommand(options, finish))
     .addCommand(hostsCommand(finish))

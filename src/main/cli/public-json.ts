@@ -45,10 +45,10 @@ function publicNode(observation: NodeObservation) {
 }
 
 function publicIssue(issue: HealthIssue) {
-  const { code, severity, nodeId, peerId, by, sentence, cause, advice, measure } = issue
+  const { code, severity, nodeId, peerId, nodeIds, by, sentence, cause, advice, measure } = issue
   const { parameters } = sentence
   return {
-    code, severity, nodeId: nodeId ?? null, peerId: peerId ?? null, by, text: say(sentence),
+    code, severity, nodeId: nodeId ?? null, peerId: peerId ?? null, nodeIds: nodeIds ?? (nodeId === undefined ? [] : [nodeId]), by, text: say(sentence),
     cause: say({ key: cause, parameters }), advice: say({ key: advice, parameters }), measure: measure ?? null,
   }
 }
@@ -70,11 +70,11 @@ function publicWords({ state, sentence, leader, fence, margin, disagreements, la
 
 function publicSummary(derivation: ClusterDerivation) {
   const groups = derivation.groups.map((group) => ({ id: group.groupId, ...publicWords(group) }))
-  return { ...publicWords(derivation), issues: derivation.issues.map(publicIssue), ...(groups.length === 0 ? {} : { groups }) }
+  return { ...publicWords(derivation), need: derivation.need, issues: derivation.issues.map(publicIssue), ...(groups.length === 0 ? {} : { groups }) }
 }
 
 /** 64-bit numbers as decimal strings, unknown as {"unknown": why}. */
-export function observationJson(cluster: ClusterIdentity, moment: ClusterMoment, derivation: ClusterDerivation): string {
+export function observationJson(cluster: ClusterIdentity, moment: ClusterMoment, derivation: ClusterDerivation, indent = 2): string {
   const told = {
     version: JSON_VERSION,
     target: cluster.target,
@@ -84,5 +84,5 @@ export function observationJson(cluster: ClusterIdentity, moment: ClusterMoment,
     nodes: moment.observations.map(publicNode),
     summary: publicSummary(derivation),
   }
-  return toPublicJson(told, 2)
+  return toPublicJson(told, indent)
 }
