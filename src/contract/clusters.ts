@@ -43,6 +43,8 @@ export const clustersContract = {
   'clusters.mark': call<null>()(v.object({ clusterId, critical: v.boolean() }), []),
   /** Says by hand with which others a member fails. Null: the zone of its host, if that has one. */
   'clusters.zone': call<null>()(v.object({ clusterId, nodeId, zone: v.nullable(v.pipe(zoneName, v.regex(/^\P{Cc}*$/u))) }), []),
+  /** Null takes it out of its group. */
+  'clusters.group': call<null>()(v.object({ clusterId, group: v.nullable(clusterName) }), []),
   /** Clusters in the order given; ids left out keep their order behind. */
   'clusters.order': call<null>()(v.object({ clusterIds: v.array(clusterId) }), []),
   /** The cluster as it is now, once. */

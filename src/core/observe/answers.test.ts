@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { ClusterMoment, NodeObservation } from '../observation'
 import { answered, expecting, leader, link, momentOf, NOW, silent, type Told } from './cluster.fixture'
-import { derive, eventsBetween, recall, say, timeInWords } from './index'
+import { DEFAULT_THRESHOLDS, derive, eventsBetween, recall, say, timeInWords } from './index'
 
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5']
 const at = (afterMs: number, said: readonly NodeObservation[]): ClusterMoment =>
@@ -76,6 +76,7 @@ test('one slow answer changes nothing; slowness that lasts is the third answer',
   expect(last(at(0, slow), at(500, calm), at(6_000, slow)).need).toBe('well')
   const { need, sentence } = last(at(0, slow), at(6_000, slow))
   expect([need, sentence.rest?.[1]?.key]).toEqual(['watch', 'issue.high-latency.node'])
+  expect(derive(at(6_000, slow), NOW + 6_000, { ...DEFAULT_THRESHOLDS, rulesOff: ['high-latency'] }, [at(0, slow)]).need).toBe('well')
 })
 
 test.each([1, 2])('%i voters that all run are well', (count) => {

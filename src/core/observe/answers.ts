@@ -32,7 +32,8 @@ const silentIn = ({ voters }: Survey): Voice[] => voters.filter((voice) => !voic
 
 function worstIssue({ survey, earlier, issues }: Findings): HealthIssue | undefined {
   const lasts = survey.nowMs - (earlier.strainedSinceMs ?? survey.nowMs) >= STRAINED_MS_MIN
-  return issues.find(({ severity }) => severity === 'critical') ?? issues.find(({ code }) => !FLEETING.includes(code)) ?? (lasts ? issues[0] : undefined)
+  const heeded = issues.filter(({ code }) => survey.thresholds.rulesOff?.includes(code) !== true)
+  return issues.find(({ severity }) => severity === 'critical') ?? heeded.find(({ code }) => !FLEETING.includes(code)) ?? (lasts ? heeded[0] : undefined)
 }
 
 /** A console that listens writes down a silence again and again. */

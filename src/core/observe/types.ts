@@ -152,6 +152,8 @@ export interface HealthIssue {
 export interface Thresholds {
   /** An answer older than this is stale. */
   readonly staleAfterMs: number
+  /** Rules that the user has switched off: their warnings do not put a cluster on watch. */
+  readonly rulesOff?: readonly string[]
   readonly highLatencyMs: number
   /** Share of members answering below which availability is low. */
   readonly lowAvailabilityShare: number

@@ -16,6 +16,7 @@ export function clusterHandlers({ registry, live, lists }: ClusterHandlersOption
   return {
     'clusters.list': () => ok(registry.list()),
     'clusters.rename': ({ clusterId, name }) => registry.rename(clusterId, name),
+    'clusters.group': ({ clusterId, group }) => registry.group(clusterId, group),
     'clusters.mark': ({ clusterId, critical }) => registry.mark(clusterId, critical),
     'clusters.zone': ({ clusterId, nodeId, zone }) => {
       if (!live.view(clusterId).moment.expected.some(({ id }) => id === nodeId)) return fail('not-found', 'There is no such member.')

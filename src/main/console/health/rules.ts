@@ -39,8 +39,9 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
 /** The thresholds that derivations must use, so that an issue appears at the limit its rule states. */
 export function thresholdsOf(rules: readonly AlertRule[], base: Thresholds = DEFAULT_THRESHOLDS): Thresholds {
   const limit = (code: IssueCode, otherwise: number): number => rules.find((each) => each.code === code)?.limit?.value ?? otherwise
+  const rulesOff = rules.flatMap(({ code, enabled }) => (enabled ? [] : [code]))
   return {
-    ...base,
+    ...base, ...(rulesOff.length > 0 && { rulesOff }),
     highLatencyMs: limit('high-latency', base.highLatencyMs),
     lowAvailabilityShare: limit('low-availability', base.lowAvailabilityShare),
     lagEntries: limit('replication-lag', base.lagEntries),

@@ -80,6 +80,7 @@ export function createRegistry(document: RegistryDocument, onChange: () => void)
       if (nameTaken(name, id)) return fail('name-taken', `A cluster is called ${name} already.`, 'Choose another name.')
       return change(id, (kept) => ({ ...kept, name }))
     },
+    group: (id: string, group: string | null) => change(id, (kept) => ({ ...kept, group })),
     mark: (id: string, critical: boolean) => change(id, (kept) => ({ ...kept, critical })),
     zonesOf: (id: string): ReadonlyMap<string, string> => new Map(find(id)?.zones),
     zone: (id: string, member: string, zone: string | null) => change(id, (kept) => {

@@ -55,15 +55,22 @@ describe('the window', () => {
     await pass(4_000)
     expect(router.currentRoute.value.name).toBe('topology')
     expect(wrapper.find('header .state').text()).toMatch(/Writes go on\. n\d leads .*\(term 1\)\. 3 of 3 voters agree; can lose 1\.$/)
-    expect(document.title).toBe('Local cluster: Quorate · Quorate')
+    expect(document.title).toBe(`Local cluster: ${wrapper.find('header .state > :last-child').text()} · Quorate`)
   }, 30_000)
 
-  it('tells every cluster in the overview', async () => {
+  it('ranks the clusters, holds them still under the pointer, and does not count what is silenced', async () => {
     await open('fleet')
-    const rows = wrapper.findAll('tbody tr').map((row) => row.text())
-    expect(rows).toHaveLength(4)
-    expect(rows[2]).toContain('No quorum')
-    expect(rows[2]).toContain('lost')
+    const names = (): string[] => wrapper.findAll('tbody .name').map((row) => row.text())
+    expect(names().slice(0, 2)).toEqual(['billing-ledger', 'sessions'])
+    expect(wrapper.find('tr.row').text()).toMatch(/Writes have stopped.*1 short/)
+    expect(wrapper.find('.cells .need').text()).toBe('2 need you')
+    await wrapper.find('.board').trigger('pointermove')
+    void client.call('sandbox.node', { clusterId: 'local', nodeId: 'n3', action: 'kill' })
+    void client.call('silences.add', { clusterId: 'billing', members: [], rule: null, reason: 'Moving', fromMs: null, untilMs: Date.now() + 60_000 })
+    await pass(4_000)
+    expect([names()[0], wrapper.find('.changed').text(), wrapper.find('.cells .need').text()]).toEqual(['billing-ledger', '1 changed', '2 need you'])
+    await wrapper.find('.board').trigger('pointerleave')
+    expect(names()).toEqual(['Local cluster', 'sessions', 'billing-ledger', 'orders-etcd'])
   }, 30_000)
 
   it('tells how hosts are, why one is not reached, and what a zone would take with it', async () => {

@@ -3,28 +3,30 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { useClusterMoment, useClusters, useDerivation, useIncidents, useSentence, useTime } from '../../composables'
-import { Badge, Button, EmptyState, StaleBadge, StateMark } from '../../ui'
+import { useClusterMoment, useClusters, useIncidents, useRanking, useTime } from '../../composables'
+import NeedMark from '../../composables/ranking/NeedMark.vue'
+import StateSentence from '../../composables/ranking/StateSentence.vue'
+import { Badge, Button, EmptyState, StaleBadge } from '../../ui'
 import { pagesOf } from '../cluster-pages'
 import ClusterMenu from './ClusterMenu.vue'
 import ErrorBoundary from './ErrorBoundary.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const STALE_AFTER_MS = 10_000
+const TONES = { 'needs-you': 'lost', watch: 'risk', well: 'ok' } as const
 const { t } = useI18n()
 const router = useRouter()
 const clusters = useClusters()
 const incidents = useIncidents()
 const time = useTime()
-const tell = useSentence()
+const ranking = useRanking()
 const cluster = computed(() => clusters.byId(props.clusterId))
-const derivation = useDerivation(() => props.clusterId)
+const status = computed(() => ranking.statusOf(props.clusterId))
 const { moment } = useClusterMoment(() => props.clusterId)
-const sentence = computed(() => (derivation.value ? tell(derivation.value.sentence) : t('shell.header.waiting')))
-/** The state itself is set apart from what explains it. */
-const parts = computed(() => /^([^.。]+[.。])\s*(.*)$/s.exec(sentence.value)?.slice(1) ?? [sentence.value, ''])
+/** Of a cluster that is stopped, starting or not known, the sentence says all. */
+const need = computed(() => (status.value && ['quorate', 'at-risk', 'no-quorum'].includes(status.value.state) ? status.value.need : null))
 const heardAtMs = computed(() => Math.max(0, ...(moment.value?.observations.map((observation) => observation.atMs) ?? [])))
-const stale = computed(() => heardAtMs.value > 0 && time.atMs - heardAtMs.value > STALE_AFTER_MS && derivation.value?.state !== 'stopped' && derivation.value?.state !== 'behind')
+const stale = computed(() => heardAtMs.value > 0 && time.atMs - heardAtMs.value > STALE_AFTER_MS && status.value?.state !== 'stopped' && status.value?.state !== 'behind')
 const open = computed(() => incidents.countOf(props.clusterId))
 const tabs = computed(() => pagesOf(cluster.value))
 </script>
@@ -42,9 +44,10 @@ const tabs = computed(() => pagesOf(cluster.value))
         <StaleBadge v-if="stale" :at-ms="heardAtMs" :now-ms="time.viewMs" />
         <ClusterMenu :cluster="cluster" />
       </div>
-      <p class="state" :class="derivation?.state ?? 'unknown'" role="status" aria-live="polite" aria-atomic="true">
-        <StateMark bare :state="derivation?.state ?? 'unknown'" :size-px="16" aria-hidden="true" />
-        <span><strong>{{ parts[0] }}</strong> {{ parts[1] }}</span>
+      <p class="state" role="status" aria-live="polite" aria-atomic="true">
+        <NeedMark :need="status?.need ?? 'watch'" :state="status?.state ?? 'unknown'" :size-px="16" />
+        <Badge v-if="need" class="need" :tone="TONES[need]">{{ t(`overview.needs.${need}`) }}</Badge>
+        <StateSentence :sentence="status?.sentence" />
       </p>
       <nav class="tabs" :aria-label="t('shell.tabs.label')">
         <RouterLink v-for="tab in tabs" :key="tab" class="tab" :to="{ name: tab, params: { clusterId } }">
@@ -64,12 +67,7 @@ const tabs = computed(() => pagesOf(cluster.value))
 h1 { min-width: 0; overflow-wrap: anywhere; }
 .state { display: flex; align-items: flex-start; gap: var(--space-2); min-height: 22px; margin-top: 2px; color: var(--text-1); font-size: var(--text-l); line-height: 1.4; font-variant-numeric: tabular-nums; }
 .state > :first-child { margin-top: 3px; }
-.state strong { font-weight: var(--weight-strong); }
-.quorate strong { color: var(--state-ok); }
-.at-risk strong { color: var(--state-risk); }
-.no-quorum strong { color: var(--state-lost); }
-.behind strong { color: var(--past); }
-.unknown strong, .starting strong, .stopped strong { color: var(--state-unknown); }
+.need { flex: none; margin-top: 2px; }
 .tabs { display: flex; gap: var(--space-1); margin: var(--space-2) 0 0 calc(-1 * var(--space-2)); overflow-x: auto; scrollbar-width: none; }
 .tab { display: inline-flex; align-items: center; gap: 6px; height: 34px; padding: 0 var(--space-2); border-bottom: 2px solid transparent; color: var(--text-2); font-weight: var(--weight-medium); white-space: nowrap; }
 .tab:hover { color: var(--text-1); text-decoration: none; }

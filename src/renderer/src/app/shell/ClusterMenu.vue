@@ -16,13 +16,14 @@ const router = useRouter()
 const client = useConsole()
 const toasts = useToasts()
 const tellFailure = useFailure()
-const asking = ref<'rename' | 'delete' | 'detach' | 'stop' | null>(null)
+const asking = ref<'rename' | 'group' | 'delete' | 'detach' | 'stop' | null>(null)
 const newName = ref('')
 const busy = ref(false)
 const error = ref<string | null>(null)
 const isSandbox = computed(() => props.cluster.isManaged)
 const entries = computed<MenuEntry[]>(() => [
   { id: 'rename', text: t('shell.menu.rename') },
+  { id: 'group', text: t('overview.group.menu') },
   { id: 'mark', text: props.cluster.critical ? t('shell.menu.unmarkCritical') : t('shell.menu.markCritical') },
   ...(isSandbox.value
     ? [
@@ -35,7 +36,7 @@ useCommands(() => entries.value.map((entry) => ({ id: `cluster.${entry.id}`, tex
 
 function choose(id: string): void {
   error.value = null
-  newName.value = props.cluster.name
+  newName.value = id === 'group' ? (props.cluster.group ?? '') : props.cluster.name
   const clusterId = props.cluster.id
   if (id === 'mark') void tryTo(client.call('clusters.mark', { clusterId, critical: !props.cluster.critical }), t('shell.failed.mark'))
   else if (id === 'start') void tryTo(client.call('sandbox.start', { clusterId }), t('shell.failed.start'))
@@ -63,6 +64,7 @@ function rename(): void {
   if (name === '' || name.length > NAME_MAX) error.value = t('shell.rename.tooLong')
   else void perform(client.call('clusters.rename', { clusterId: props.cluster.id, name }), false)
 }
+const regroup = (): void => void perform(client.call('clusters.group', { clusterId: props.cluster.id, group: newName.value.trim() || null }), false)
 function confirmed(): void {
   const clusterId = props.cluster.id
   if (asking.value === 'delete') void perform(client.call('sandbox.delete', { clusterId, name: props.cluster.name }), true)
@@ -84,6 +86,13 @@ const setOpen = (open: boolean): void => { if (!open) asking.value = null }
     <template #foot>
       <Button @press="asking = null">{{ t('ui.cancel') }}</Button>
       <Button variant="primary" :busy="busy" @press="rename">{{ t('shell.rename.save') }}</Button>
+    </template>
+  </Dialog>
+  <Dialog :open="asking === 'group'" :title="t('overview.group.title', { name: cluster.name })" @update:open="setOpen">
+    <Field :label="t('overview.group.label')" :hint="t('overview.group.hint')" :error="error"><TextInput v-model="newName" :maxlength="NAME_MAX" @enter="regroup" /></Field>
+    <template #foot>
+      <Button @press="asking = null">{{ t('ui.cancel') }}</Button>
+      <Button variant="primary" :busy="busy" @press="regroup">{{ t('overview.group.save') }}</Button>
     </template>
   </Dialog>
   <ConfirmDialog

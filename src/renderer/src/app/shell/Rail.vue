@@ -1,11 +1,12 @@
 <script setup lang="ts">
-/** The clusters at the left edge: initials, state by shape and colour, alerts. Drag or Alt+arrows put them in order. */
-import { computed, ref } from 'vue'
+/** The clusters at the left edge: worst first, as many as fit. Drag or Alt+arrows order those of the same need. */
+import { computed, ref, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { FlaskConical, LayoutList, Plus, Search, Server, Settings } from 'lucide-vue-next'
-import { useAlerts, useClusters } from '../../composables'
+import { useClusters, useHeight, useRanking } from '../../composables'
 import { DropdownMenu, IconButton, Tooltip } from '../../ui'
+import { initialsOf } from './initials'
 import RailCluster from './RailCluster.vue'
 
 defineEmits<{ palette: [] }>()
@@ -13,20 +14,34 @@ const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
 const clusters = useClusters()
-const alerts = useAlerts()
-const list = computed(() => clusters.list ?? [])
+const ranking = useRanking()
+const MARK_PX = 47
+const heightPx = useHeight(useTemplateRef<HTMLElement>('marks'))
+const initials = computed(() => initialsOf(clusters.list ?? []))
+/** The order that the pointer found; null while the pointer is elsewhere. */
+const held = shallowRef<ReadonlyMap<string, number> | null>(null)
+const hold = (): void => void (held.value = new Map(ranking.ranked.map(({ cluster }, at) => [cluster.id, at])))
+const placeOf = (id: string): number => held.value?.get(id) ?? ranking.ranked.length
+/** The open cluster is always among them. */
+const shown = computed(() => {
+  const all = ranking.ranked.toSorted((one, other) => placeOf(one.cluster.id) - placeOf(other.cluster.id))
+  const room = Math.max(2, Math.floor(heightPx.value / MARK_PX))
+  if (all.length <= room) return all
+  const current = all.slice(room - 1).filter(({ cluster }) => cluster.id === route.params['clusterId'])
+  return [...all.slice(0, room - 1 - current.length), ...current]
+})
+const more = computed(() => ranking.ranked.length - shown.value.length)
 const dragged = ref<string | null>(null)
 const over = ref<string | null>(null)
 
 function drop(): void {
   if (dragged.value !== null && over.value !== null) void clusters.move(dragged.value, over.value === 'end' ? null : over.value)
-  dragged.value = over.value = null
+  dragged.value = over.value = held.value = null
 }
 function moveBy(clusterId: string, by: 1 | -1): void {
-  const at = list.value.findIndex((cluster) => cluster.id === clusterId)
-  const before = list.value[by < 0 ? at - 1 : at + 2]
-  if (by < 0 && at === 0) return
-  void clusters.move(clusterId, before?.id ?? null)
+  const neighbour = ranking.ranked[ranking.ranked.findIndex(({ cluster }) => cluster.id === clusterId) + by]?.cluster.id
+  held.value = null
+  if (neighbour !== undefined) void (by < 0 ? clusters.move(clusterId, neighbour) : clusters.move(neighbour, clusterId))
 }
 const add = (id: string): void => void router.push({ name: id })
 </script>
@@ -42,15 +57,16 @@ const add = (id: string): void => void router.push({ name: id })
       <RouterLink class="item" to="/hosts" :aria-label="t('shell.rail.hosts')" active-class=""><Server :size="17" aria-hidden="true" /></RouterLink>
     </Tooltip>
     <hr class="rule">
-    <ol class="clusters" @dragover.prevent @drop="drop">
+    <ol ref="marks" class="clusters" @pointerenter="hold" @pointerleave="held = null" @dragover.prevent @drop="drop">
       <li
-        v-for="(cluster, at) in list" :key="cluster.id" draggable="true" :class="{ over: over === cluster.id && dragged !== cluster.id }"
+        v-for="({ cluster, ...rank }) in shown" :key="cluster.id" draggable="true" :class="{ over: over === cluster.id && dragged !== cluster.id }"
         @dragstart="dragged = cluster.id" @dragenter="over = cluster.id" @dragend="dragged = over = null"
         @keydown.alt.up.prevent="moveBy(cluster.id, -1)" @keydown.alt.down.prevent="moveBy(cluster.id, 1)"
       >
-        <RailCluster :cluster="cluster" :number="at + 1" :alerts="alerts.firingOf(cluster.id)" :current="route.params['clusterId'] === cluster.id" />
+        <RailCluster :ranked="{ cluster, ...rank }" :initials="initials.get(cluster.id) ?? ''" :current="route.params['clusterId'] === cluster.id" />
       </li>
-      <li class="end" @dragenter="over = 'end'" />
+      <li v-if="more > 0"><RouterLink class="item more" to="/" :aria-label="t('overview.more', { n: more })" :aria-current="undefined">+{{ more }}</RouterLink></li>
+      <li v-else class="end" @dragenter="over = 'end'" />
     </ol>
     <DropdownMenu
       side="right" align="start" :entries="[{ id: 'welcome', text: t('shell.rail.startLocal') }, { id: 'attach', text: t('shell.rail.attach') }, { id: 'take-up', text: t('hosts.takeUp.title') }]" @choose="add"
@@ -72,6 +88,7 @@ const add = (id: string): void => void router.push({ name: id })
 .item { display: grid; place-items: center; flex: none; width: 36px; height: 36px; padding: 0; border: 0; border-radius: var(--radius-l); background: transparent; color: var(--text-2); }
 .item:hover { background: var(--surface-hover); color: var(--text-1); }
 .item[aria-current='page'] { background: var(--surface-pressed); color: var(--text-1); }
+.more { font-size: var(--text-s); font-weight: var(--weight-medium); }
 .rule { width: 24px; margin: var(--space-1) 0; border: 0; border-top: 1px solid var(--line); }
 .clusters { display: flex; flex: 1; flex-direction: column; align-items: center; gap: 11px; width: 100%; min-height: 0; padding: 4px 0; overflow: auto; scrollbar-width: none; }
 .over { box-shadow: 0 -3px 0 -1px var(--accent); }

@@ -2,34 +2,36 @@
 /** One cluster in the rail. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ClusterInfo } from '../../../../contract/clusters'
-import type { AlertState } from '../../../../contract/health'
-import { useDerivation, useSentence } from '../../composables'
-import { StateMark, Tooltip } from '../../ui'
-import { initialsOf } from './initials'
+import { useIncidents, useRanking, useSentence } from '../../composables'
+import type { Ranked } from '../../composables/ranking/model'
+import NeedMark from '../../composables/ranking/NeedMark.vue'
+import { Tooltip } from '../../ui'
 
-const props = defineProps<{ cluster: ClusterInfo; number: number; alerts: readonly AlertState[]; current: boolean }>()
+const props = defineProps<{ ranked: Ranked; initials: string; current: boolean }>()
 const { t } = useI18n()
 const tell = useSentence()
-const derivation = useDerivation(() => props.cluster.id)
-const state = computed(() => derivation.value?.state ?? 'unknown')
-const sentence = computed(() => (derivation.value ? tell(derivation.value.sentence) : t('shell.header.waiting')))
-const worst = computed(() => (props.alerts.some((alert) => alert.severity === 'critical') ? 'critical' : 'warning'))
-const label = computed(() => {
-  const alerts = props.alerts.length > 0 ? `, ${t('shell.rail.alerts', { n: props.alerts.length }, props.alerts.length)}` : ''
-  return `${props.cluster.name}: ${t(`ui.states.${state.value}`)}${alerts}`
-})
+const ranking = useRanking()
+const incidents = useIncidents()
+const cluster = computed(() => props.ranked.cluster)
+const status = computed(() => ranking.statusOf(cluster.value.id))
+const state = computed(() => status.value?.state ?? 'unknown')
+const sentence = computed(() => (status.value ? tell(status.value.sentence) : t('shell.header.waiting')))
+const standing = computed(() => (props.ranked.isSilenced ? 'silenced' : props.ranked.need))
+const open = computed(() => incidents.countOf(cluster.value.id))
+const label = computed(() => [
+  `${cluster.value.name}: ${state.value === 'stopped' ? t('ui.states.stopped') : t(`overview.needs.${standing.value}`)}`, ...(open.value > 0 ? [t('overview.open', { n: open.value }, open.value)] : []),
+].join(', '))
 </script>
 
 <template>
   <Tooltip side="right">
     <RouterLink
-      class="cluster" :class="[state, { current, critical: cluster.critical }]" :to="{ name: 'topology', params: { clusterId: cluster.id } }" :aria-label="label"
+      class="cluster" :class="[standing, { current, critical: cluster.critical }]" :to="{ name: 'topology', params: { clusterId: cluster.id } }" :aria-label="label"
       :aria-current="current ? 'page' : undefined" draggable="false"
     >
-      <span class="initials" :data-text="initialsOf(cluster.name)" aria-hidden="true" />
-      <StateMark class="mark" bare :state="state" :size-px="15" aria-hidden="true" />
-      <span v-if="alerts.length > 0" class="alerts" :class="worst" :data-text="alerts.length" aria-hidden="true" />
+      <span class="initials" :data-text="initials" aria-hidden="true" />
+      <NeedMark class="mark" :need="ranked.need" :state="state" :is-silenced="ranked.isSilenced" :size-px="15" />
+      <span v-if="open > 1" class="count" :data-text="open" aria-hidden="true" />
     </RouterLink>
     <template #content>
       <strong>{{ cluster.name }}</strong><br>{{ sentence }}
@@ -43,13 +45,11 @@ const label = computed(() => {
 .cluster:focus-visible { border-radius: var(--radius-l); }
 .current { border-color: var(--text-1); }
 .current::before { content: ''; position: absolute; left: -10px; top: 6px; bottom: 6px; width: 3px; border-radius: 0 2px 2px 0; background: var(--text-1); }
-.no-quorum { border-color: var(--state-lost); background: var(--state-lost-soft); }
-.at-risk { border-color: var(--state-risk); }
+.needs-you { color: var(--state-lost); border-color: var(--state-lost); background: var(--state-lost-soft); }
+.watch { color: var(--state-risk); border-color: var(--state-risk); }
 .initials { font-size: var(--text-s); font-weight: var(--weight-strong); letter-spacing: 0.01em; }
-.initials::before, .alerts::before { content: attr(data-text); }
+.initials::before, .count::before { content: attr(data-text); }
 .critical .initials { box-shadow: 0 2px 0 var(--danger); }
 .mark { position: absolute; right: -6px; bottom: -5px; border-radius: 50%; padding: 1px; background: var(--surface-0); }
-.alerts { position: absolute; right: -6px; top: -5px; min-width: 15px; height: 15px; padding: 0 3px; border-radius: var(--radius-round); font-size: 0.625rem; font-weight: var(--weight-strong); line-height: 15px; text-align: center; color: var(--surface-2); }
-.alerts.critical { background: var(--state-lost); }
-.alerts.warning { background: var(--state-risk); }
+.count { position: absolute; right: -6px; top: -5px; min-width: 15px; height: 15px; padding: 0 3px; border-radius: var(--radius-round); font-size: 0.625rem; font-weight: var(--weight-strong); line-height: 15px; text-align: center; color: var(--surface-2); background: var(--text-2); }
 </style>

@@ -3,7 +3,7 @@
 import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import { useClusters, useConnection, useDerivation, useMoments } from '../../composables'
+import { useClusters, useConnection, useRanking, useSentence } from '../../composables'
 import { LoadingState } from '../../ui'
 import HostQuestions from '../questions/HostQuestions.vue'
 import Bands from './Bands.vue'
@@ -21,7 +21,8 @@ const { t } = useI18n()
 const route = useRoute()
 const clusters = useClusters()
 const connection = useConnection()
-useMoments()
+const ranking = useRanking()
+const tell = useSentence()
 const paletteOpen = ref(false)
 const keysOpen = ref(false)
 const page = useTemplateRef<HTMLElement>('page')
@@ -29,11 +30,11 @@ useKeyDispatch()
 useShellCommands({ openPalette: () => (paletteOpen.value = true), openKeys: () => (keysOpen.value = true) })
 
 const clusterId = computed(() => String(route.params['clusterId'] ?? ''))
-const derivation = useDerivation(clusterId)
 const TITLES: Readonly<Record<string, string>> = { settings: 'shell.rail.settings', attach: 'shell.rail.attach', hosts: 'hosts.page.title', 'take-up': 'hosts.takeUp.title' }
 const title = computed(() => {
   const cluster = clusters.byId(clusterId.value)
-  if (cluster) return [cluster.name, derivation.value && t(`ui.states.${derivation.value.state}`)].filter(Boolean).join(': ')
+  const status = cluster && ranking.statusOf(cluster.id)
+  if (cluster) return [cluster.name, status && tell(status.sentence)].filter(Boolean).join(': ')
   return t(TITLES[String(route.name)] ?? 'shell.rail.overview')
 })
 watch(title, (next) => (document.title = `${next} · ${t('shell.product')}`), { immediate: true })

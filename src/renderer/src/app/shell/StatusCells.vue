@@ -2,16 +2,17 @@
 /** How the console fares, at the right end of the time bar. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useAlerts, useClusters, useConnection, useFormat, useSystem } from '../../composables'
+import { useClusters, useConnection, useFormat, useRanking, useSystem } from '../../composables'
 
 const { t } = useI18n()
 const clusters = useClusters()
-const alerts = useAlerts()
+const ranking = useRanking()
 const system = useSystem()
 const connection = useConnection()
 const format = useFormat()
 const clusterCount = computed(() => clusters.list?.length ?? 0)
-const alertCount = computed(() => alerts.firing.length)
+const worst = computed(() => (['needs-you', 'watch'] as const).find((need) => ranking.countOf(need) > 0) ?? 'well')
+const count = computed(() => ranking.countOf(worst.value))
 const database = computed(() => {
   const bytes = system.status?.databaseBytes
   return bytes === undefined || bytes === null ? t('shell.status.noHistory') : t('shell.status.database', { size: format.value.bytes(bytes) })
@@ -20,9 +21,9 @@ const database = computed(() => {
 
 <template>
   <div class="cells">
-    <span class="cell">{{ t('shell.status.clusters', { n: clusterCount }, clusterCount) }}</span>
-    <span class="cell" :class="{ firing: alertCount > 0 }">{{ t('shell.status.alerts', { n: alertCount }, alertCount) }}</span>
-    <span class="cell" :class="{ missing: system.status?.databaseBytes === null }">{{ database }}</span>
+    <RouterLink class="cell need" :class="worst" to="/">{{ t(`overview.status.${worst}`, { n: count }, count) }}</RouterLink>
+    <span class="cell minor">{{ t('shell.status.clusters', { n: clusterCount }, clusterCount) }}</span>
+    <span class="cell minor" :class="{ missing: system.status?.databaseBytes === null }">{{ database }}</span>
     <span v-if="connection.state !== 'connected'" class="cell firing" role="status">{{ t(`shell.connection.${connection.state}`) }}</span>
   </div>
 </template>
@@ -30,7 +31,8 @@ const database = computed(() => {
 <style scoped>
 .cells { display: flex; align-items: center; margin-left: var(--space-1); color: var(--text-2); font-size: var(--text-s); white-space: nowrap; font-variant-numeric: tabular-nums; }
 .cell { padding: 0 var(--space-2); border-left: 1px solid var(--line-strong); }
-.firing { color: var(--state-lost); font-weight: var(--weight-medium); }
-.missing { color: var(--state-risk); }
-@media (max-width: 1080px) { .cells { display: none; } }
+.need { color: inherit; }
+.firing, .needs-you { color: var(--state-lost); font-weight: var(--weight-medium); }
+.missing, .watch { color: var(--state-risk); }
+@media (max-width: 1080px) { .minor { display: none; } }
 </style>

@@ -1,7 +1,7 @@
-/** What stands in the fake console at the start: `?fake` or `?fake=fleet`, `?fake=one`, `?fake=empty`. */
+/** What stands in the fake console at the start: `?fake` or `?fake=fleet`, `?fake=one`, `?fake=empty`, `?fake=thirty`, `?fake=hundreds`. */
 import type { Outage } from './cluster'
 
-export type SceneName = 'fleet' | 'one' | 'empty'
+export type SceneName = 'fleet' | 'one' | 'empty' | 'thirty' | 'hundreds'
 
 export interface PlannedCluster {
   readonly id: string
@@ -16,8 +16,18 @@ export interface PlannedCluster {
   readonly story?: readonly { readonly nodeId: string; readonly kind: Outage['kind']; readonly from: number; readonly to?: number }[]
 }
 
+const SERVICES = ['ledger', 'orders', 'payments', 'search', 'config', 'accounts', 'catalog', 'identity', 'sessions', 'locks']
+
+/** The first two need you, the next three are to be watched, and some others had trouble earlier. */
+const many = (count: number): PlannedCluster[] => Array.from({ length: count }, (_, i) => ({
+  id: `c${i}`, name: `${SERVICES[i % SERVICES.length]}-${Math.floor(i / SERVICES.length) + 1}`, engine: 'etcd 3.5.21', nodes: i < 2 || i > 9 ? 3 : 5, operationsPerSecond: 20 + ((i * 137) % 150),
+  story: i < 5 ? (i === 0 ? ['n1', 'n3'] : ['n1']).map((nodeId) => ({ nodeId, kind: 'killed', from: 2 + 11 * i })) : i % 7 === 0 ? [{ nodeId: 'n1', kind: 'paused', from: 90 + i, to: 86 + i }] : [],
+}))
+
 export const SCENES: Readonly<Record<SceneName, { readonly clusters: readonly PlannedCluster[]; readonly pastMinutes: number }>> = {
   empty: { clusters: [], pastMinutes: 0 },
+  thirty: { clusters: many(30), pastMinutes: 400 },
+  hundreds: { clusters: many(300), pastMinutes: 400 },
   one: { clusters: [{ id: 'local', name: 'Local cluster', nodes: 3, operationsPerSecond: 120 }], pastMinutes: 4 },
   fleet: {
     pastMinutes: 20,
@@ -35,4 +45,4 @@ export const SCENES: Readonly<Record<SceneName, { readonly clusters: readonly Pl
     ],
   },
 }
-export const sceneOf = (name: string | null): SceneName => (name === 'one' || name === 'empty' ? name : 'fleet')
+export const sceneOf = (name: string | null): SceneName => (name !== null && Object.hasOwn(SCENES, name) ? (name as SceneName) : 'fleet')

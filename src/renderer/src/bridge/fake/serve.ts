@@ -115,6 +115,7 @@ function clusterHandlers(world: World): Some {
     'clusters.list': () => ok(infos()),
     'clusters.rename': ({ clusterId, name }) => world.on(clusterId, (member) => ((member.info = { ...member.info, name }), null)),
     'clusters.zone': ({ clusterId }) => world.on(clusterId, () => null),
+    'clusters.group': ({ clusterId, group }) => world.on(clusterId, (member) => ((member.info = { ...member.info, group }), null)),
     'clusters.mark': ({ clusterId, critical }) => world.on(clusterId, (member) => ((member.info = { ...member.info, critical }), null)),
     'clusters.view': ({ clusterId }) => world.on(clusterId, ({ cluster }) => viewOf(cluster, Date.now())),
     'clusters.watch': (_input, sink) => world.watch(sink, infos),

@@ -12,9 +12,9 @@ const without = (parameters: Sentence['parameters'], key: string): Sentence['par
 
 /**
  * Tells a sentence in the user's language. A parameter whose name ends in `Key` is itself a sentence; one that ends in `AtMs`
- * is a time of day, which `clock` writes if time is virtual; any other that ends in `Ms` is a length of time.
+ * is a time of day; any other that ends in `Ms` is a length of time.
  */
-export function useSentence(clock?: (atMs: number) => string): (sentence: Sentence) => string {
+export function useSentence(): (sentence: Sentence) => string {
   const i18n = useI18n({ useScope: 'global' })
   const format = useFormat()
   const tell = (key: string, parameters: Sentence['parameters']): string => {
@@ -23,7 +23,7 @@ export function useSentence(clock?: (atMs: number) => string): (sentence: Senten
     const values: Record<string, string> = {}
     for (const [name, value] of Object.entries(parameters)) {
       if (name.endsWith('Key') && typeof value === 'string') values[name] = tell(value, without(parameters, name))
-      else if (name.endsWith('AtMs') && typeof value === 'number') values[name] = (clock ?? format.value.clock)(value)
+      else if (name.endsWith('AtMs') && typeof value === 'number') values[name] = format.value.clock(value)
       else if (name.endsWith('Ms') && typeof value === 'number') values[name] = value < SHORT_MS ? format.value.milliseconds(value) : format.value.duration(value)
       else values[name] = typeof value === 'number' ? format.value.number(value, Number.isInteger(value) ? 0 : 1) : value
     }

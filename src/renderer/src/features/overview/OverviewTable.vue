@@ -1,77 +1,113 @@
 <script setup lang="ts">
-/** The overview on a wide window. */
-import { computed } from 'vue'
+/** The lines of the overview. Only those in sight are rendered. */
+import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown } from '../../../../core/observation'
-import { WORST_FIRST } from '../../../../core/observe'
-import { useFormat, useSentence, useTime } from '../../composables'
-import { AgeText, Badge, DataTable, Figure, Sparkline, StateMark, type Column } from '../../ui'
-import FenceChip from '../../composables/fence/FenceChip.vue'
-import LagCell from './LagCell.vue'
-import { changesIn, worthDrawing, type OverviewRow } from './model'
-import type { Trend } from './useTrends'
+import { useFormat, useHeight, useRanking, useTime } from '../../composables'
+import type { Line, Order } from './model'
+import OverviewRow from './OverviewRow.vue'
+import { axisOf, HOUR_MS, placeOn, ticksOf } from './strip'
 
-defineProps<{ rows: readonly OverviewRow[]; trends: ReadonlyMap<string, Trend> }>()
-defineEmits<{ open: [row: OverviewRow] }>()
+const props = defineProps<{ lines: readonly Line[]; order: Order }>()
+defineEmits<{ open: [clusterId: string, atMs?: number] }>()
+const BEYOND_SIGHT_PX = 120
+/** When each column leaves a window that gets narrower. */
+const FIGURES = { margin: 'second', requests: 'second', commit: 'first', lag: 'first', incidents: 'first' } as const
+const STEPS: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1, PageDown: 20, PageUp: -20, End: Infinity, Home: -Infinity }
 const { t } = useI18n()
-const tell = useSentence()
 const format = useFormat()
 const time = useTime()
-const lagOf = (row: OverviewRow): number | null => {
-  if (row.lag === null || isUnknown(row.lag)) return null
-  return row.lag.silentForMs !== null ? Number.MAX_SAFE_INTEGER : isUnknown(row.lag.entries) ? null : Number(row.lag.entries)
+const ranking = useRanking()
+const scroller = useTemplateRef<HTMLElement>('scroller')
+const heightPx = useHeight(scroller)
+const scrolledPx = shallowRef(0)
+const axis = computed(() => axisOf(time.atMs, Math.min(...ranking.ranked.map(({ cluster }) => cluster.createdAtMs))))
+const hours = computed(() => Math.round((axis.value.toMs - axis.value.fromMs) / HOUR_MS))
+const rows = computed(() => props.lines.filter(({ size }) => size !== 'heading'))
+const chosen = shallowRef('')
+/** The row that Tab reaches. It stays rendered out of sight, so that the focus is never lost. */
+const active = computed(() => rows.value.find(({ key }) => key === chosen.value) ?? rows.value[0])
+const bottomOf = (line: Line | undefined): number => (line === undefined ? 0 : line.topPx + line.heightPx)
+const shown = computed(() => {
+  const byId = new Map(ranking.ranked.map((each) => [each.cluster.id, each]))
+  const inSight = props.lines.filter((line) => line === active.value || (bottomOf(line) > scrolledPx.value - BEYOND_SIGHT_PX && line.topPx < scrolledPx.value + heightPx.value + BEYOND_SIGHT_PX))
+  return inSight.map((line, at) => ({ ...line, number: props.lines.indexOf(line) + 2, ranked: byId.get(line.key), gapPx: line.topPx - bottomOf(inSight[at - 1]) }))
+})
+
+async function walk(by: number): Promise<void> {
+  chosen.value = rows.value[Math.max(0, Math.min(rows.value.length - 1, rows.value.findIndex((row) => row === active.value) + by))]?.key ?? ''
+  await nextTick()
+  const row = scroller.value?.querySelector<HTMLElement>('tr[tabindex="0"]')
+  row?.focus({ preventScroll: true })
+  row?.scrollIntoView({ block: 'nearest' })
 }
-const columns = computed<Column<OverviewRow>[]>(() => [
-  { id: 'cluster', text: t('overview.columns.cluster'), sortBy: (row) => row.cluster.name, width: '15%' },
-  { id: 'state', text: t('overview.columns.state'), sortBy: (row) => WORST_FIRST.indexOf(row.state) },
-  { id: 'leader', text: t('overview.columns.leader'), sortBy: (row) => (typeof row.leaderName === 'string' ? row.leaderName : null), width: '76px' },
-  { id: 'epoch', text: t('overview.columns.epoch'), sortBy: (row) => (isUnknown(row.fence) ? null : row.fence.value), width: '190px' },
-  { id: 'margin', text: t('overview.columns.margin'), sortBy: (row) => row.canLose, width: '86px', align: 'end' },
-  { id: 'lag', text: t('overview.columns.lag'), sortBy: lagOf, width: '176px', align: 'end' },
-  { id: 'alerts', text: t('overview.columns.alerts'), sortBy: (row) => -row.alerts, width: '70px', align: 'end' },
-  { id: 'age', text: t('overview.columns.age'), sortBy: (row) => row.heardAtMs, width: '80px', align: 'end', minor: true },
-])
-/** What follows the state's own word. */
-const rest = (row: OverviewRow): string => (row.sentence ? tell(row.sentence).replace(/^[^.。]+[.。]\s*/, '') : t('overview.loadingCluster'))
-const trendLabel = (trend: Trend): string => t('overview.epochTrend', { span: format.value.span(trend.spanMs), changes: changesIn(trend.epoch) }, changesIn(trend.epoch))
-const rowLabel = (row: OverviewRow): string => `${t('overview.open', { name: row.cluster.name })}. ${row.sentence ? tell(row.sentence) : t('overview.loadingCluster')}`
+function onKey(event: KeyboardEvent): void {
+  const row = event.currentTarget as HTMLElement
+  const stops = [row, ...row.querySelectorAll<HTMLElement>('.strip button')]
+  const step = STEPS[event.key]
+  if (step !== undefined) void walk(step)
+  else if (event.key === 'ArrowRight' || event.key === 'ArrowLeft') stops.at((stops.indexOf(event.target as HTMLElement) + (event.key === 'ArrowRight' ? 1 : -1)) % stops.length)?.focus()
+  else return
+  event.preventDefault()
+  event.stopPropagation()
+}
+defineExpose({ walk })
 </script>
 
 <template>
-  <DataTable :rows="rows" :columns="columns" :row-key="(row) => row.cluster.id" :row-label="rowLabel" :label="t('overview.table')" openable @open="$emit('open', $event)">
-    <template #cell-cluster="{ row }">
-      <span class="two"><span class="name">{{ row.cluster.name }}<Badge v-if="row.cluster.critical" tone="lost" outline>{{ t('overview.critical') }}</Badge></span><span class="minor-text">{{ row.cluster.engine }}</span></span>
-    </template>
-    <template #cell-state="{ row }">
-      <span class="two"><StateMark :state="row.state" /><span class="minor-text rest" :title="rest(row)">{{ rest(row) }}</span></span>
-    </template>
-    <template #cell-leader="{ row }">
-      <Figure v-if="isUnknown(row.leaderName)" :value="row.leaderName" /><span v-else-if="row.leaderName === null" class="none">{{ t('overview.noLeader') }}</span><span v-else class="strong">{{ row.leaderName }}</span>
-    </template>
-    <template #cell-epoch="{ row }">
-      <span class="reign">
-        <Figure v-if="isUnknown(row.fence)" :value="row.fence" /><FenceChip v-else :fence="row.fence" />
-        <Sparkline v-if="worthDrawing(trends.get(row.cluster.id)?.epoch ?? [])" :values="trends.get(row.cluster.id)?.epoch ?? []" step :width-px="60" :label="trendLabel(trends.get(row.cluster.id) as Trend)" />
-      </span>
-    </template>
-    <template #cell-margin="{ row }">
-      <Figure v-if="row.canLose === null" :value="null" />
-      <span v-else class="two end"><span class="strong" :class="{ lost: row.canLose < 0, none: row.canLose === 0 }">{{ row.canLose < 0 ? t('overview.lost') : row.canLose }}</span><span class="minor-text">{{ t('overview.marginOf', { voters: row.voters }) }}</span></span>
-    </template>
-    <template #cell-lag="{ row }"><LagCell :row="row" :trend="trends.get(row.cluster.id)" /></template>
-    <template #cell-alerts="{ row }"><Badge v-if="row.alerts > 0" :tone="row.worstAlert === 'critical' ? 'lost' : 'risk'">{{ row.alerts }}</Badge><span v-else class="minor-text">{{ t('overview.none') }}</span></template>
-    <template #cell-age="{ row }"><AgeText v-if="row.heardAtMs !== null" class="minor-text" :at-ms="row.heardAtMs" :now-ms="time.viewMs" /><Figure v-else :value="{ unknown: 'unreachable' }" /></template>
-  </DataTable>
+  <div ref="scroller" class="board" @scroll.passive="scrolledPx = scroller?.scrollTop ?? 0">
+    <table :aria-label="t('overview.table')" :aria-rowcount="lines.length + 1">
+      <thead>
+        <tr aria-rowindex="1">
+          <th scope="col" class="cluster">{{ t('overview.columns.cluster') }}</th>
+          <th scope="col">{{ t('overview.columns.now') }}</th>
+          <th scope="col" class="hours" data-leaves="last">
+            {{ t('overview.columns.hours', { n: hours }, hours) }}
+            <small aria-hidden="true"><span v-for="tick in ticksOf(axis)" :key="tick" :style="{ right: placeOn(axis, { fromMs: tick, toMs: tick }).right }">{{ format.clock(tick).slice(0, 5) }}</span></small>
+          </th>
+          <th v-for="(leaves, id) in FIGURES" :key="id" scope="col" class="end" :data-leaves="leaves">{{ t(`overview.columns.${id}`) }} <small>{{ t(`overview.units.${id}`) }}</small></th>
+        </tr>
+      </thead>
+      <tbody>
+        <template v-for="line in shown" :key="line.key">
+          <tr v-if="line.gapPx > 0" aria-hidden="true" :style="{ height: `${line.gapPx}px` }" />
+          <OverviewRow
+            v-if="line.ranked" :ranked="line.ranked" :size="line.size" :axis="axis" :style="{ height: `${line.heightPx}px` }" :aria-rowindex="line.number" :tabindex="line.key === active?.key ? 0 : -1"
+            @open="$emit('open', line.key, $event)" @focusin="chosen = line.key" @keydown="onKey"
+          />
+          <tr v-else-if="line.size === 'heading'" class="heading" :style="{ height: `${line.heightPx}px` }" :aria-rowindex="line.number">
+            <td colspan="2">
+              <b :class="order === 'need' && line.section">{{ order === 'need' ? t(`overview.needs.${line.section}`) : line.section || t('overview.group.none') }}</b> <b>{{ line.count }}</b>
+              {{ order === 'need' ? t(`overview.means.${line.section}`) : line.section === '' ? t('overview.group.how') : '' }}
+            </td>
+            <td data-leaves="last" /><td v-for="(leaves, id) in FIGURES" :key="id" :data-leaves="leaves" />
+          </tr>
+          <tr v-else aria-hidden="true" :style="{ height: `${line.heightPx}px` }" />
+        </template>
+      </tbody>
+    </table>
+    <div :style="{ height: `${bottomOf(lines.at(-1)) - bottomOf(shown.at(-1))}px` }" />
+  </div>
 </template>
 
 <style scoped>
-.two { display: grid; line-height: 1.35; min-width: 0; padding: 3px 0; }
-.two.end { justify-items: end; }
-.name { display: inline-flex; flex-wrap: wrap; align-items: center; gap: 2px var(--space-2); font-weight: var(--weight-strong); overflow-wrap: anywhere; }
-.strong { font-weight: var(--weight-medium); }
-.minor-text { color: var(--text-3); font-size: var(--text-s); }
-.rest { color: var(--text-2); }
-.none { color: var(--state-risk); }
-.lost { color: var(--state-lost); }
-.reign { display: inline-grid; grid-template-columns: minmax(66px, auto) 60px; align-items: center; justify-items: start; gap: var(--space-2); }
+.board { overflow: hidden auto; overflow-anchor: none; border: 1px solid var(--line); border-radius: var(--radius-l); background: var(--surface-2); }
+table { width: 100%; table-layout: fixed; border-collapse: collapse; white-space: nowrap; }
+table :deep(:is(th, td)) { padding: 0 var(--space-3) 0 0; }
+table :deep(tr > :first-child) { padding-left: var(--space-3); }
+table :deep(.end) { text-align: end; font-variant-numeric: tabular-nums; }
+thead { position: sticky; top: 0; z-index: 2; background: var(--surface-2); box-shadow: 0 1px var(--line); }
+thead th { height: 38px; color: var(--text-2); font-size: var(--text-s); font-weight: var(--weight-medium); line-height: 15px; text-align: start; }
+thead small { position: relative; display: block; height: 15px; color: var(--text-3); font-size: 0.6875rem; font-weight: normal; }
+thead .end { width: 72px; }
+.cluster { width: 15%; text-indent: 24px; }
+.hours { width: 23%; }
+.hours span { position: absolute; translate: 50%; }
+.heading { background: var(--surface-1); box-shadow: inset 0 -1px var(--line); color: var(--text-3); font-size: var(--text-s); }
+b { margin-right: var(--space-1); color: var(--text-1); font-weight: var(--weight-strong); }
+b.needs-you { color: var(--state-lost); }
+b.watch { color: var(--state-risk); }
+b.well { color: var(--state-ok); }
+@media (max-width: 1280px) { table :deep([data-leaves='first']), .hours span:nth-child(odd) { display: none; } .cluster { width: 19%; } }
+@media (max-width: 960px) { table :deep([data-leaves='second']) { display: none; } }
+@media (max-width: 640px) { table :deep([data-leaves='last']) { display: none; } .cluster { width: 34%; } }
 </style>

@@ -1,69 +1,82 @@
 <script setup lang="ts">
-/** All clusters as a departure board. */
-import { computed, onScopeDispose, ref, shallowRef } from 'vue'
+/** All clusters, worst first. */
+import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { useClusters } from '../../composables'
-import { Button, EmptyState, LoadingState, Panel, TextInput } from '../../ui'
-import OverviewCards from './OverviewCards.vue'
+import { useClusters, useRanking, useTime } from '../../composables'
+import { Button, EmptyState, LoadingState, Segmented, TextInput } from '../../ui'
+import ClusterGlance from './ClusterGlance.vue'
+import LatestIncidents from './LatestIncidents.vue'
+import { changesBetween, FEW_MAX, linesOf, ORDERS, type Line, type Order } from './model'
 import OverviewTable from './OverviewTable.vue'
-import { filterRows, groupOf, type OverviewRow, type StateFilter } from './model'
-import { useRows } from './useRows'
-import { useTrends } from './useTrends'
+import StripPiece from './StripPiece.vue'
 
-const NARROW = '(max-width: 860px)'
+const LEGEND = ['well', 'watch', 'needs-you', 'maintenance', 'stopped', 'no-word'] as const
+const DRAWINGS_MAX = 3
+const ORDER_KEY = 'quorate.overview.order'
 const { t } = useI18n()
 const router = useRouter()
 const clusters = useClusters()
-const rows = useRows()
-const trends = useTrends()
+const ranking = useRanking()
+const time = useTime()
+const table = useTemplateRef<{ walk: (by: number) => Promise<void> }>('table')
 const text = ref('')
-const state = ref<StateFilter>('all')
-const shown = computed(() => filterRows(rows.value, text.value, state.value))
-const counts = computed(() => {
-  const count = (wanted: StateFilter): number => rows.value.filter((row) => wanted === 'all' || groupOf(row.state) === wanted).length
-  return (['all', 'quorate', 'at-risk', 'no-quorum', 'other'] as const).map((id) => ({ id, n: count(id) })).filter(({ id, n }) => n > 0 || id === 'all' || id === state.value)
-})
-const query = window.matchMedia(NARROW)
-const narrow = shallowRef(query.matches)
-const follow = (event: MediaQueryListEvent): void => void (narrow.value = event.matches)
-query.addEventListener('change', follow)
-onScopeDispose(() => query.removeEventListener('change', follow))
+const order = ref<Order>(ORDERS.find((each) => each === localStorage.getItem(ORDER_KEY)) ?? 'need')
+watch(order, (next) => localStorage.setItem(ORDER_KEY, next))
 
-const open = (row: OverviewRow): void => void router.push({ name: 'topology', params: { clusterId: row.cluster.id } })
-function clear(): void {
-  text.value = ''
-  state.value = 'all'
+const fresh = computed(() => linesOf(ranking.ranked, order.value, text.value))
+const [isPointed, isFocused] = [ref(false), ref(false)]
+/** The lines as the pointer or the focus found them; null while both are elsewhere. What the user asks for moves them at once. */
+const held = shallowRef<readonly Line[] | null>(null)
+const hold = (): void => void (held.value = isPointed.value || isFocused.value ? fresh.value : null)
+watch([() => isPointed.value || isFocused.value, order, text, () => time.isLive], hold)
+const lines = computed(() => held.value ?? fresh.value)
+const changed = computed(() => changesBetween(lines.value, fresh.value))
+const onFocusOut = ({ currentTarget, relatedTarget }: FocusEvent): void => void (isFocused.value = (currentTarget as Node).contains(relatedTarget as Node | null))
+// A table that is removed tells of no pointer that leaves.
+watch(table, () => (isPointed.value = isFocused.value = false))
+
+const few = computed(() => (ranking.ranked.length <= FEW_MAX ? lines.value.flatMap(({ key }) => clusters.byId(key) ?? []) : []))
+function open(clusterId: string, atMs?: number): void {
+  if (atMs !== undefined) time.goTo(atMs)
+  void router.push({ name: 'topology', params: { clusterId } })
 }
 </script>
 
 <template>
-  <div class="overview">
-    <header class="head">
+  <div class="overview" :class="{ few: few.length > 0 }">
+    <header class="top">
       <h1>{{ t('overview.title') }}</h1>
-      <div class="states" role="group" :aria-label="t('overview.show')">
-        <button v-for="each in counts" :key="each.id" type="button" class="state" :class="each.id" :aria-pressed="state === each.id" @click="state = each.id">
-          {{ t(`overview.summary.${each.id}`, { n: each.n }) }}
-        </button>
-      </div>
-      <TextInput v-model="text" class="filter" type="search" :label="t('overview.filter')" :placeholder="t('overview.filter')" @keydown.esc="clear" />
+      <Segmented v-model="order" :label="t('overview.order')" :options="ORDERS.map((value) => ({ value, text: t(`overview.by.${value}`) }))" />
+      <span class="changed" role="status">{{ changed > 0 ? t('overview.changed', { n: changed }) : '' }}</span>
+      <ul class="legend" aria-hidden="true"><li v-for="kind in LEGEND" :key="kind"><StripPiece :kind="kind" />{{ t(`overview.legend.${kind}`) }}</li></ul>
+      <TextInput
+        v-model="text" class="filter" type="search" :label="t('overview.filter')" :placeholder="t('overview.filter')" @keydown.esc="text = ''"
+        @keydown.down.prevent="table?.walk(-Infinity)" @enter="table?.walk(-Infinity)"
+      />
     </header>
     <LoadingState v-if="clusters.list === null" :text="t('overview.loading')" />
-    <EmptyState v-else-if="shown.length === 0" :title="t('overview.nothingFits')"><Button @press="clear">{{ t('overview.clear') }}</Button></EmptyState>
-    <OverviewCards v-else-if="narrow" :rows="shown" :trends="trends" @open="open" />
-    <Panel v-else flush><OverviewTable :rows="shown" :trends="trends" @open="open" /></Panel>
+    <EmptyState v-else-if="lines.length === 0" :title="t('overview.nothingFits')"><Button @press="text = ''">{{ t('overview.clear') }}</Button></EmptyState>
+    <OverviewTable
+      v-else ref="table" :lines="lines" :order="order" @open="open" @pointermove="isPointed = true" @pointerleave="isPointed = false" @focusin="isFocused = true" @focusout="onFocusOut"
+    />
+    <template v-if="few.length > 0">
+      <div class="drawings"><ClusterGlance v-for="cluster in few.slice(0, DRAWINGS_MAX)" :key="cluster.id" :cluster="cluster" @open="open(cluster.id)" /></div>
+      <LatestIncidents :cluster-ids="few.map(({ id }) => id)" />
+    </template>
   </div>
 </template>
 
 <style scoped>
-.overview { display: flex; flex-direction: column; gap: var(--space-3); max-height: 100%; padding: var(--space-4); }
-.head { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2) var(--space-4); }
-.states { display: flex; flex-wrap: wrap; gap: var(--space-1); flex: 1 1 300px; }
-.state { height: var(--control-s); padding: 0 var(--space-2); border: 1px solid var(--line); border-radius: var(--radius-round); background: var(--surface-2); color: var(--text-2); font-size: var(--text-s); }
-.state:hover { border-color: var(--line-control); }
-.state[aria-pressed='true'] { border-color: var(--text-2); color: var(--text-1); font-weight: var(--weight-medium); }
-.state.no-quorum { color: var(--state-lost); }
-.state.at-risk { color: var(--state-risk); }
-.filter { flex: 0 1 240px; }
-@media (max-width: 760px) { .filter { flex-basis: 100%; } }
+.overview { display: flex; flex-direction: column; gap: var(--space-2); height: 100%; padding: var(--space-2) var(--space-3); }
+.few { gap: var(--space-3); height: auto; min-height: 100%; }
+.top { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2) var(--space-3); }
+.changed { flex: 1 0 72px; font-size: var(--text-s); font-weight: var(--weight-strong); white-space: nowrap; }
+.legend { display: flex; gap: var(--space-3); color: var(--text-2); font-size: var(--text-s); }
+.legend li { display: flex; align-items: center; gap: 6px; }
+.legend .piece { width: 12px; }
+.filter { flex: 0 1 200px; }
+.drawings { display: grid; flex: 1 0 300px; grid-auto-flow: column; grid-auto-columns: minmax(0, 1fr); grid-template-rows: minmax(0, 1fr); gap: var(--space-3); contain: size; }
+@media (max-width: 1240px) { .legend { display: none; } }
+@media (max-width: 760px) { .drawings { display: none; } }
 </style>

@@ -1,43 +1,30 @@
-import { describe, expect, it } from 'vitest'
-import type { ClusterInfo } from '../../../../contract/clusters'
-import { derive } from '../../../../core/observe'
-import { momentOf } from '../../bridge/fake/cluster'
-import { changesIn, filterRows, onGrid, rowOf } from './model'
+import { expect, it } from 'vitest'
+import type { Need } from '../../../../core/observe'
+import { steady, type Ranked, type SteadyRank } from '../../composables/ranking/model'
+import { changesBetween, figuresOf, linesOf, type Order } from './model'
+import { STOPPED, stretchesOf } from './strip'
 
-const info = (name: string): ClusterInfo => ({ id: name, name, kind: 'sandbox', isManaged: true, engine: 'Raft', critical: false, group: null, createdAtMs: 0, paused: false })
-/** A cluster of three members, some of which were killed a while ago. */
-const clusterWithout = (...killed: string[]) => {
-  const outages = killed.map((nodeId) => ({ nodeId, kind: 'killed' as const, fromMs: 5_000, toMs: Infinity }))
-  return derive(momentOf({ id: 'c1', isManaged: true, protocol: 'raft', nodes: 3, bornMs: 0, operationsPerSecond: 100, outages }, 15_000), 15_000)
-}
+const ranked = (name: string, need: Need, group: string | null = null): Ranked =>
+  ({ need, hasNoQuorum: false, isSilenced: false, cluster: { id: name, name, kind: 'sandbox', isManaged: true, engine: 'Raft', critical: false, group, createdAtMs: 0, paused: false } })
+const all = [ranked('a10', 'well', 'eu'), ranked('a2', 'well'), ranked('b', 'watch'), ranked('c', 'needs-you', 'eu')]
 
-describe('a row of the overview', () => {
-  it('tells leader, epoch and margin of a healthy cluster', () => {
-    const row = rowOf(info('orders'), clusterWithout(), [], 1)
-    expect(row).toMatchObject({ state: 'quorate', canLose: 1, voters: 3, answering: 3 })
-    expect(row.leaderName).toMatch(/^n[123]$/)
-    expect(row.fence).toMatchObject({ kind: 'raft-term' })
-  })
-  it('says that there is no leader, rather than naming the last one, once the quorum is lost', () => {
-    const row = rowOf(info('orders'), clusterWithout('n1', 'n2'), [], 1)
-    expect(row.state).toBe('no-quorum')
-    expect(row.leaderName).toBeNull()
-    expect(row.lag).toEqual({ unknown: 'unreachable' })
-  })
-  it('knows nothing of a cluster that was never heard', () => {
-    expect(rowOf(info('orders'), null, [], null)).toMatchObject({ state: 'unknown', canLose: null, lag: { unknown: 'not-measured' } })
-  })
+it.each<[Order, string, string]>([
+  ['need', '', '# needs-you,c,# watch,b,# well,a2,a10'], ['group', '', '# eu,c,a10,# ,b,a2'], ['name', '', 'a2,a10,b,c'], ['name', ' EU raft', 'a10,c'],
+])('lays out by %s with the filter "%s"', (order, text, keys) => expect(linesOf(all, order, text).map(({ key }) => key).join()).toBe(keys))
+
+it('counts the clusters that changed, not those that they push aside', () => {
+  expect(changesBetween(linesOf(all, 'need', ''), linesOf(all.with(0, ranked('a10', 'needs-you')), 'need', ''))).toBe(1)
 })
 
-describe('filtering', () => {
-  const rows = [rowOf(info('orders-etcd'), clusterWithout(), [], 1), rowOf(info('billing'), clusterWithout('n1', 'n2'), [], 1)]
-  it('finds by part of the name, in any case', () => expect(filterRows(rows, 'ORDERS', 'all').map((row) => row.cluster.name)).toEqual(['orders-etcd']))
-  it('narrows to one state', () => expect(filterRows(rows, '', 'no-quorum').map((row) => row.cluster.name)).toEqual(['billing']))
+it('changes a rank for trouble that lasts, not for one slow answer', () => {
+  let rank: SteadyRank | undefined
+  const shown = (['well', 'watch', 'well', 'watch', 'needs-you', 'needs-you'] as const).map((need, second) => (rank = steady(rank, { need, hasNoQuorum: false }, second * 1_000)).need)
+  expect(shown).toEqual(['well', 'well', 'well', 'well', 'well', 'needs-you'])
 })
 
-describe('trends', () => {
-  it('count changes of the epoch across gaps', () => expect(changesIn([3, 3, null, 4, 4, null, 6])).toBe(2))
-  it('leave a gap where nothing was measured, never a zero', () => {
-    expect(onGrid([{ atMs: [0, 90], last: [5, 7] }], 0, 100, 4)).toEqual([5, null, null, 7])
-  })
+it('has no figures for a cluster that was never heard', () => expect(figuresOf(null, null).requests).toEqual({ unknown: 'not-measured' }))
+
+it('draws a time without answers as a gap, unless the cluster was stopped', () => {
+  const up = { atMs: [0, 150_000, 300_000], maximum: [1, 0, 1], stepMs: 30_000 }
+  expect(stretchesOf({ fromMs: 0, toMs: 600_000 }, [up], [{ atMs: 320_000, kind: STOPPED }]).map(({ kind }) => kind)).toEqual(['well', 'no-word', 'well', 'stopped'])
 })

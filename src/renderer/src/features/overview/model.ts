@@ -1,100 +1,68 @@
-/** A cluster as one line of the overview. Pure. */
-import type { ClusterInfo } from '../../../../contract/clusters'
-import type { AlertState } from '../../../../contract/health'
-import { isUnknown, type Fence, type Unknown } from '../../../../core/observation'
-import type { ClusterDerivation, ClusterState, FollowerLag, Sentence } from '../../../../core/observe'
+/** The lines of the overview, and the figures in them. Pure. */
+import { isUnknown, unknown, vitalOf, type ClusterMoment, type Measured, type VitalName } from '../../../../core/observation'
+import type { ClusterDerivation, Need } from '../../../../core/observe'
+import { worstFirst, type Ranked } from '../../composables/ranking/model'
 
-export interface WorstLag {
-  readonly nodeName: string
-  readonly entries: bigint | Unknown
-  /** Says nothing to the leader: its lag is not known and grows. */
-  readonly silentForMs: number | null
-  readonly trend: 'grows' | 'shrinks' | 'steady' | null
-}
-export interface OverviewRow {
-  readonly cluster: ClusterInfo
-  readonly state: ClusterState
-  readonly sentence: Sentence | null
-  /** null: there is none. */
-  readonly leaderName: string | null | Unknown
-  readonly fence: Fence | Unknown
-  readonly canLose: number | null
-  readonly voters: number
-  readonly answering: number
-  readonly lag: WorstLag | null | Unknown
-  readonly alerts: number
-  readonly worstAlert: 'critical' | 'warning' | 'info' | null
-  readonly heardAtMs: number | null
+export const ORDERS = ['need', 'group', 'name'] as const
+export type Order = (typeof ORDERS)[number]
+
+/** Size is the ranking. */
+const HEIGHTS_PX = { heading: 23, tall: 44, middle: 27, low: 20.5 } as const
+export type Size = keyof typeof HEIGHTS_PX
+const SIZES: Readonly<Record<Need, Size>> = { 'needs-you': 'tall', watch: 'middle', well: 'low' }
+/** Up to this many clusters there is room for tall rows throughout. */
+export const FEW_MAX = 10
+
+export interface Line {
+  /** Of a row: the id of its cluster. */
+  readonly key: string
+  readonly size: Size
+  /** The need or group that it stands under, and how many clusters do. */
+  readonly section: string
+  readonly count: number
+  readonly topPx: number
+  readonly heightPx: number
 }
 
-/** Entries a second below which a lag counts as steady. */
-const STEADY_PER_SECOND = 1
-const SILENT_AFTER_MS = 3_000
+const names = new Intl.Collator(undefined, { numeric: true })
 
-function worstLag(lags: readonly FollowerLag[]): WorstLag | null | Unknown {
-  if (lags.length === 0) return { unknown: 'not-reported' }
-  const weight = (lag: FollowerLag): number => {
-    const silent = isUnknown(lag.silentForMs) ? 0 : lag.silentForMs
-    return silent > SILENT_AFTER_MS ? Number.MAX_SAFE_INTEGER + silent : isUnknown(lag.entries) ? -1 : Number(lag.entries)
+/** Clusters whose name, engine or group holds every word of `text`. The section with the worst cluster comes first. */
+export function linesOf(ranked: readonly Ranked[], order: Order, text: string): readonly Line[] {
+  const words = text.toLocaleLowerCase().split(/\s+/)
+  const fitting = ranked.filter(({ cluster }) => words.every((word) => `${cluster.name} ${cluster.engine} ${cluster.group ?? ''}`.toLocaleLowerCase().includes(word)))
+  fitting.sort((one, other) => (order === 'name' ? 0 : worstFirst(one, other)) || names.compare(one.cluster.name, other.cluster.name))
+  const lines: Line[] = []
+  let topPx = 0
+  for (const [section, rows] of Map.groupBy(fitting, ({ need, cluster }) => ({ need, group: cluster.group ?? '', name: '' })[order])) {
+    const add = (key: string, size: Size): void => {
+      lines.push({ key, size, section, count: rows.length, topPx, heightPx: HEIGHTS_PX[size] })
+      topPx += HEIGHTS_PX[size]
+    }
+    if (order !== 'name') add(`# ${section}`, 'heading')
+    for (const { cluster, need } of rows) add(cluster.id, ranked.length <= FEW_MAX ? 'tall' : SIZES[need])
   }
-  const worst = lags.toSorted((one, other) => weight(other) - weight(one))[0]
-  if (!worst) return null
-  const silentForMs = !isUnknown(worst.silentForMs) && worst.silentForMs > SILENT_AFTER_MS ? worst.silentForMs : null
-  const rate = worst.trendPerSecond
-  const trend = isUnknown(rate) ? null : rate > STEADY_PER_SECOND ? 'grows' : rate < -STEADY_PER_SECOND ? 'shrinks' : 'steady'
-  return { nodeName: worst.name, entries: worst.entries, silentForMs, trend }
+  return lines
 }
 
-export function rowOf(cluster: ClusterInfo, derivation: ClusterDerivation | null, alerts: readonly AlertState[], heardAtMs: number | null): OverviewRow {
-  const none: Unknown = { unknown: 'not-measured' }
-  const severities = alerts.map((alert) => alert.severity)
-  const counted = { alerts: alerts.length, worstAlert: (['critical', 'warning', 'info'] as const).find((each) => severities.includes(each)) ?? null }
-  if (!derivation) {
-    return { cluster, state: 'unknown', sentence: null, leaderName: none, fence: none, canLose: null, voters: 0, answering: 0, lag: none, heardAtMs, ...counted }
-  }
-  const { leader, fence, margin } = derivation
-  const nameOf = (id: string): string => derivation.topology.nodes.find((node) => node.id === id)?.name ?? id
+/** How many clusters came, went, or belong elsewhere. */
+export function changesBetween(held: readonly Line[], now: readonly Line[]): number {
+  const placesOf = (lines: readonly Line[]) => new Map(lines.flatMap(({ key, size, section }) => (size === 'heading' ? [] : [[key, `${size} ${section}`] as const])))
+  const [before, after] = [placesOf(held), placesOf(now)]
+  return [...new Set([...before.keys(), ...after.keys()])].filter((key) => before.get(key) !== after.get(key)).length
+}
+
+function combined(values: readonly Measured<number | bigint>[], by: (one: number, other: number) => number): Measured<number> {
+  const known = values.flatMap((value) => (isUnknown(value) ? [] : [Number(value)]))
+  return known.length > 0 ? known.reduce((one, other) => by(one, other)) : (values.find(isUnknown) ?? unknown('not-measured'))
+}
+
+/** Of the members that answer: all their requests, the slowest commit, the longest lag. */
+export function figuresOf(moment: ClusterMoment | null, derivation: ClusterDerivation | null): Readonly<Record<'requests' | 'commit' | 'lag', Measured<number>>> {
+  const answering = new Set(derivation?.topology.nodes.flatMap(({ id, stale, reachability }) => (!stale && reachability === 'ok' ? [id] : [])))
+  const vitals = (name: VitalName): Measured<number>[] => (moment?.observations ?? []).map((each) => (answering.has(each.nodeId) ? vitalOf(each, name) : unknown('unreachable')))
   return {
-    cluster, state: derivation.state, sentence: derivation.sentence, heardAtMs, ...counted,
-    leaderName: 'unknown' in leader ? { unknown: leader.unknown } : leader.value === null ? null : nameOf(leader.value),
-    fence: 'unknown' in fence ? { unknown: fence.unknown } : fence.value,
-    canLose: margin.canLose, voters: margin.voters, answering: margin.answering,
-    lag: derivation.state === 'quorate' || derivation.state === 'at-risk' ? worstLag(derivation.lag) : { unknown: 'unreachable' },
+    requests: combined(vitals('requests-per-second'), (one, other) => one + other),
+    commit: combined(vitals('commit-p99-ms'), Math.max),
+    lag: combined((derivation?.lag ?? []).map(({ nodeId, entries }) => (answering.has(nodeId) ? entries : unknown('unreachable'))), Math.max),
   }
-}
-
-export type StateFilter = 'all' | 'quorate' | 'at-risk' | 'no-quorum' | 'other'
-export const groupOf = (state: ClusterState): Exclude<StateFilter, 'all'> => (state === 'quorate' || state === 'at-risk' || state === 'no-quorum' ? state : 'other')
-
-/** Rows whose name, engine, leader or group holds the text, in the state chosen. */
-export function filterRows(rows: readonly OverviewRow[], text: string, state: StateFilter): readonly OverviewRow[] {
-  const wanted = text.trim().toLocaleLowerCase()
-  return rows.filter((row) => {
-    if (state !== 'all' && groupOf(row.state) !== state) return false
-    const words = [row.cluster.name, row.cluster.engine, row.cluster.group ?? '', typeof row.leaderName === 'string' ? row.leaderName : '']
-    return wanted === '' || words.some((word) => word.toLocaleLowerCase().includes(wanted))
-  })
-}
-
-/** Fewer points than this say nothing as a line. */
-const POINTS_MIN = 2
-export const worthDrawing = (values: readonly (number | null)[]): boolean => values.filter((value) => value !== null).length >= POINTS_MIN
-
-/** How often the epoch changed along a series of its values. */
-export const changesIn = (values: readonly (number | null)[]): number => {
-  const known = values.filter((value) => value !== null)
-  return known.filter((value, at) => at > 0 && value !== known[at - 1]).length
-}
-
-/** Points on an even grid, null where nothing was measured; the highest of each bucket over all series. */
-export function onGrid(series: readonly { readonly atMs: readonly number[]; readonly last: readonly number[] }[], fromMs: number, toMs: number, buckets: number): readonly (number | null)[] {
-  const grid = Array.from({ length: buckets }, (): number | null => null)
-  for (const { atMs, last } of series) {
-    atMs.forEach((at, index) => {
-      const bucket = Math.min(buckets - 1, Math.floor(((at - fromMs) / (toMs - fromMs)) * buckets))
-      const value = last[index]
-      if (bucket >= 0 && value !== undefined) grid[bucket] = Math.max(grid[bucket] ?? value, value)
-    })
-  }
-  return grid
 }

@@ -1,12 +1,17 @@
 export default {
   overview: {
-    title: 'Overview', filter: 'Filter clusters', clear: 'Clear the filter', nothingFits: 'No cluster fits this filter.', table: 'All clusters', unavailable: 'Nothing was recorded then',
-    columns: { cluster: 'Cluster', state: 'State', leader: 'Leader', epoch: 'Epoch', margin: 'Can lose', lag: 'Worst lag', alerts: 'Alerts', age: 'Heard' },
-    noLeader: 'none', epochTrend: 'Epoch over the last {span}: {changes} change | Epoch over the last {span}: {changes} changes',
-    lagEntries: '{n} entry | {n} entries', lagTrend: 'Lag over the last {span}', worstOn: 'on {name}', grows: 'growing', shrinks: 'shrinking', steady: 'steady', lagNone: 'No follower is behind',
-    lost: 'lost', marginOf: 'of {voters} voters', answering: '{answering} of {voters} answer', open: 'Open {name}', critical: 'critical', loading: 'Waiting for the console', loadingCluster: 'Waiting for its members',
-    summary: { quorate: '{n} quorate', 'at-risk': '{n} at risk', 'no-quorum': '{n} without a quorum', other: '{n} other', all: 'All {n}' },
-    show: 'Show', none: 'none', since: 'for {span}', silent: 'silent for {span}',
+    title: 'Overview', filter: 'Filter clusters', clear: 'Clear the filter', nothingFits: 'No cluster fits this filter.', table: 'All clusters', loading: 'Waiting for the console',
+    order: 'Order', by: { need: 'By need', group: 'By group', name: 'By name' }, changed: '{n} changed', more: '+{n} more in the overview', open: '{n} open incident | {n} open incidents',
+    needs: { 'needs-you': 'Needs you', watch: 'Watch', well: 'Well', silenced: 'Silenced' },
+    means: { 'needs-you': 'writes have stopped, or are in danger', watch: 'worse than built, or not known', well: 'as built' },
+    status: { 'needs-you': '{n} needs you | {n} need you', watch: '{n} to watch', well: 'None needs you' },
+    legend: { well: 'well', watch: 'watch', 'needs-you': 'needs you', maintenance: 'maintenance', stopped: 'stopped', 'no-word': 'no word' },
+    columns: { cluster: 'Cluster', now: 'Now', hours: 'Last hour | Last {n} hours', margin: 'Can lose', requests: 'Requests', commit: 'Commit', lag: 'Lag', incidents: 'Incidents' },
+    units: { margin: 'voters', requests: 'a second', commit: 'p99, ms', lag: 'entries', incidents: '24 h' },
+    marginOf: '{n} of {built}', short: '{n} short', noLeader: 'no leader', critical: 'critical', latest: 'Latest incidents', noIncidents: 'None was recorded in the last 7 days.',
+    group: {
+      menu: 'Set group', title: 'Group of {name}', label: 'Group', hint: 'The overview orders and filters by it. Leave it empty for no group.', save: 'Set group', none: 'No group', how: 'set a group in the menu of a cluster',
+    },
   },
   welcome: {
     title: 'See whether a cluster has its quorum, and how far from the edge it is',

@@ -3,7 +3,7 @@ export default {
   skip: 'Skip to the page', tooltips: 'Tooltips',
   rail: {
     label: 'Clusters', overview: 'Overview', hosts: 'Hosts', add: 'Add a cluster', settings: 'Settings', palette: 'Commands',
-    startLocal: 'Start a cluster', attach: 'Attach a cluster', alerts: '{n} alert | {n} alerts',
+    startLocal: 'Start a cluster', attach: 'Attach a cluster',
   },
   tabs: { label: 'Pages of this cluster', topology: 'Topology', health: 'Health', consensus: 'Consensus', replication: 'Replication', alerts: 'Incidents', events: 'Events', lab: 'Lab' },
   header: { critical: 'Critical', waiting: 'Waiting for the first answer of its members.', notFound: 'There is no such cluster.', notFoundHint: 'It may have been removed.', toOverview: 'Go to the overview' },
@@ -35,7 +35,7 @@ export default {
     label: 'Time bar', track: 'Moment shown', live: 'Live', toLive: 'Go live', pause: 'Hold this moment', play: 'Play', stop: 'Stop playing', speed: 'Playing speed', range: 'Time range',
     previous: 'Previous event', next: 'Next event', atLive: 'Live, {time}', atPast: '{time}, {age} ago',
   },
-  status: { clusters: '{n} cluster | {n} clusters', alerts: 'no alerts | {n} alert | {n} alerts', database: 'History {size}', noHistory: 'No history' },
+  status: { clusters: '{n} cluster | {n} clusters', database: 'History {size}', noHistory: 'No history' },
   palette: { title: 'Commands', placeholder: 'Search for clusters, pages and actions', nothing: 'Nothing matches “{query}”.', goTo: 'Go to', action: 'Action', results: '{n} result | {n} results' },
   keys: {
     title: 'Keys', window: 'Window', timeBar: 'Time bar', palette: 'Commands', cluster: 'Cluster 1 to 9', overview: 'Overview', filter: 'Filter', list: 'This list', close: 'Close or clear',

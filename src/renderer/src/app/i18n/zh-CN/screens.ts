@@ -3,13 +3,16 @@ import type { Translated } from '../../../ui'
 
 export default {
   overview: {
-    title: '总览', filter: '筛选集群', clear: '清除筛选', nothingFits: '没有符合筛选条件的集群。', table: '全部集群', unavailable: '该时刻没有记录',
-    columns: { cluster: '集群', state: '状态', leader: '领导者', epoch: '纪元', margin: '还可失去', lag: '最大延迟', alerts: '告警', age: '更新' },
-    noLeader: '无', epochTrend: '最近 {span}的纪元：变化 {changes} 次',
-    lagEntries: '{n} 条', lagTrend: '最近 {span}的延迟', worstOn: '{name}', grows: '增大', shrinks: '缩小', steady: '平稳', lagNone: '没有跟随者落后',
-    lost: '已失去', marginOf: '共 {voters} 个', answering: '{voters} 个中有 {answering} 个应答', open: '打开 {name}', critical: '关键', loading: '正在等待控制台', loadingCluster: '正在等待其成员',
-    summary: { quorate: '{n} 个达到法定人数', 'at-risk': '{n} 个有风险', 'no-quorum': '{n} 个未达法定人数', other: '{n} 个其他', all: '全部 {n} 个' },
-    show: '显示', none: '无', since: '已持续 {span}', silent: '静默 {span}',
+    title: '总览', filter: '筛选集群', clear: '清除筛选', nothingFits: '没有符合筛选条件的集群。', table: '全部集群', loading: '正在等待控制台',
+    order: '排序', by: { need: '按紧急程度', group: '按分组', name: '按名称' }, changed: '{n} 个有变化', more: '+{n} 个，见总览', open: '{n} 个未结束的事故',
+    needs: { 'needs-you': '需要处理', watch: '需要关注', well: '正常', silenced: '已静默' },
+    means: { 'needs-you': '写入已停止或面临危险', watch: '不如设计状态，或状态未知', well: '符合设计' },
+    status: { 'needs-you': '{n} 个需要处理', watch: '{n} 个需要关注', well: '无需处理' },
+    legend: { well: '正常', watch: '需要关注', 'needs-you': '需要处理', maintenance: '维护', stopped: '已停止', 'no-word': '无消息' },
+    columns: { cluster: '集群', now: '现状', hours: '最近 {n} 小时', margin: '还可失去', requests: '请求', commit: '提交', lag: '落后', incidents: '事故' },
+    units: { margin: '投票成员', requests: '每秒', commit: 'p99，毫秒', lag: '条', incidents: '24 小时' },
+    marginOf: '{n} / {built}', short: '缺 {n} 个', noLeader: '无领导者', critical: '关键', latest: '最近的事故', noIncidents: '最近 7 天没有记录到事故。',
+    group: { menu: '设置分组', title: '{name} 的分组', label: '分组', hint: '总览可按分组排列和筛选。留空表示不分组。', save: '设置分组', none: '未分组', how: '可在集群的菜单中设置分组' },
   },
   welcome: {
     title: '集群是否达到法定人数，离边缘还有多远',

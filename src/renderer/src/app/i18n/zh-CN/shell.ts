@@ -6,7 +6,7 @@ export default {
   skip: '跳到页面内容', tooltips: '工具提示',
   rail: {
     label: '集群', overview: '总览', hosts: '主机', add: '添加集群', settings: '设置', palette: '命令',
-    startLocal: '启动集群', attach: '接入集群', alerts: '{n} 个告警',
+    startLocal: '启动集群', attach: '接入集群',
   },
   tabs: { label: '此集群的页面', topology: '拓扑', health: '健康', consensus: '共识', replication: '复制', alerts: '事故', events: '事件', lab: '实验室' },
   header: { critical: '关键', waiting: '正在等待成员的首次应答。', notFound: '没有这个集群。', notFoundHint: '它可能已被移除。', toOverview: '前往总览' },
@@ -35,7 +35,7 @@ export default {
     label: '时间条', track: '所示时刻', live: '实时', toLive: '回到实时', pause: '停在此刻', play: '播放', stop: '停止播放', speed: '播放速度', range: '时间范围',
     previous: '上一个事件', next: '下一个事件', atLive: '实时，{time}', atPast: '{time}，{age}前',
   },
-  status: { clusters: '{n} 个集群', alerts: '无告警 | {n} 个告警 | {n} 个告警', database: '历史 {size}', noHistory: '无历史记录' },
+  status: { clusters: '{n} 个集群', database: '历史 {size}', noHistory: '无历史记录' },
   palette: { title: '命令', placeholder: '搜索集群、页面和操作', nothing: '没有与“{query}”匹配的内容。', goTo: '前往', action: '操作', results: '{n} 个结果' },
   keys: {
     title: '快捷键', window: '窗口', timeBar: '时间条', palette: '命令', cluster: '第 1 至 9 个集群', overview: '总览', filter: '筛选', list: '此列表', close: '关闭或清除',

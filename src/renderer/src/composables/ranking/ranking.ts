@@ -1,0 +1,52 @@
+import { defineStore } from 'pinia'
+import { computed, shallowRef, watch } from 'vue'
+import { isInForce, quietUntilMs } from '../../../../contract/silences'
+import type { ClusterDerivation, Need } from '../../../../core/observe'
+import { useAlerts } from '../alerts/alerts'
+import { useSilences } from '../alerts/silences'
+import { useClusters } from '../clusters/clusters'
+import { useIncidents } from '../incidents/incidents'
+import { isOpenAt } from '../incidents/model'
+import { useMoments } from '../moments/moments'
+import { useTime } from '../time/time'
+import { steady, worstFirst, type Ranked, type SteadyRank } from './model'
+
+export type Status = Pick<ClusterDerivation, 'state' | 'need' | 'sentence'>
+
+/** All clusters at the moment of the time bar: worst first, then in the user's order. */
+export const useRanking = defineStore('ranking', () => {
+  const [clusters, moments, time, alerts, silences, incidents] = [useClusters(), useMoments(), useTime(), useAlerts(), useSilences(), useIncidents()]
+  const firing = computed(() => Map.groupBy((time.isLive ? (alerts.active ?? []) : []).filter(({ phase }) => phase === 'firing'), ({ clusterId }) => clusterId))
+
+  /** What the members say, and what only their hosts know. Null until something is known. */
+  function statusOf(clusterId: string): Status | null {
+    const found = moments.derivationOf(clusterId).value
+    const ofHost = firing.value.get(clusterId)?.find(({ code }) => code.startsWith('host-'))
+    if (found?.need !== 'well' || found.state !== 'quorate' || ofHost === undefined) return found
+    return { state: found.state, need: 'watch', sentence: { ...found.sentence, rest: (found.sentence.rest ?? []).toSpliced(1, 0, ofHost.sentence) } }
+  }
+  function isSilenced(clusterId: string): boolean {
+    const inForce = silences.of(clusterId).filter((each) => isInForce(each, time.atMs))
+    if (quietUntilMs(inForce, { clusterId, nodeId: null, peerId: null, code: null }) !== null) return true
+    const quiet = firing.value.get(clusterId)?.map(({ silencedUntilMs }) => silencedUntilMs !== null)
+      ?? incidents.of(clusterId).filter((each) => isOpenAt(each, time.viewMs)).map((each) => each.isSilenced)
+    return quiet.length > 0 && quiet.every(Boolean)
+  }
+
+  const ranks = shallowRef<ReadonlyMap<string, SteadyRank>>(new Map())
+  // Once a second, not at each word of each member.
+  watch([() => time.viewMs, () => time.nowMs, () => clusters.list], ([viewMs], [wasMs]) => {
+    ranks.value = new Map((clusters.list ?? []).flatMap(({ id }) => {
+      const status = statusOf(id)
+      const known = viewMs === null && wasMs === null ? ranks.value.get(id) : undefined
+      return status === null ? [] : [[id, steady(known, { need: status.need, hasNoQuorum: status.state === 'no-quorum' }, time.nowMs)]]
+    }))
+  }, { immediate: true })
+
+  const ranked = computed(() => (clusters.list ?? []).map((cluster): Ranked => {
+    const { need, hasNoQuorum } = ranks.value.get(cluster.id) ?? { need: statusOf(cluster.id)?.need ?? 'watch', hasNoQuorum: statusOf(cluster.id)?.state === 'no-quorum' }
+    return { cluster, need, hasNoQuorum, isSilenced: need !== 'well' && isSilenced(cluster.id) }
+  }).sort(worstFirst))
+  const countOf = (need: Need): number => ranked.value.filter((each) => each.need === need && !each.isSilenced).length
+  return { ranked, statusOf, countOf }
+})

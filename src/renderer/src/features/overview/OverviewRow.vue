@@ -1,0 +1,76 @@
+<script setup lang="ts">
+/** One cluster in the overview. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { isUnknown, unknown, type Measured } from '../../../../core/observation'
+import { useClusterMoment, useDerivation, useFormat, useIncidents, useRanking, useSentence } from '../../composables'
+import type { Ranked } from '../../composables/ranking/model'
+import NeedMark from '../../composables/ranking/NeedMark.vue'
+import StateSentence from '../../composables/ranking/StateSentence.vue'
+import ClusterStrip from './ClusterStrip.vue'
+import FigureCell from './FigureCell.vue'
+import { figuresOf, type Size } from './model'
+import { HOUR_MS, type Span } from './strip'
+
+const props = defineProps<{ ranked: Ranked; size: Size; axis: Span }>()
+defineEmits<{ open: [atMs?: number] }>()
+const { t } = useI18n()
+const tell = useSentence()
+const format = useFormat()
+const ranking = useRanking()
+const incidents = useIncidents()
+const cluster = computed(() => props.ranked.cluster)
+const derivation = useDerivation(() => cluster.value.id)
+const { moment } = useClusterMoment(() => cluster.value.id)
+const status = computed(() => ranking.statusOf(cluster.value.id))
+const figures = computed(() => figuresOf(moment.value, derivation.value))
+const typeset = (value: Measured<number>, decimals = 0) => (isUnknown(value) ? value : format.value.number(value, decimals))
+const margin = computed(() => {
+  if (derivation.value === null || derivation.value.margin.canLose === null) return unknown('unreachable')
+  const { canLose, voters, needed, answering } = derivation.value.margin
+  if (canLose >= 0) return t('overview.marginOf', { n: canLose, built: voters - needed })
+  return answering < needed ? t('overview.short', { n: needed - answering }) : t('overview.noLeader')
+})
+const count = computed(() => incidents.of(cluster.value.id)
+  .filter(({ sinceMs, untilMs, isSilenced }) => !isSilenced && sinceMs <= props.axis.toMs && (untilMs ?? Infinity) > props.axis.toMs - 24 * HOUR_MS).length)
+</script>
+
+<template>
+  <tr class="row" :class="[size, status?.need, status?.state]" @click="$emit('open')" @keydown.enter.self="$emit('open')">
+    <th scope="row">
+      <div class="who">
+        <NeedMark :need="ranked.need" :state="status?.state ?? 'unknown'" :is-silenced="ranked.isSilenced" :size-px="size === 'low' ? 12 : 16" />
+        <span class="clipped" :title="cluster.name">
+          <span class="name">{{ cluster.name }}</span> <small>{{ [cluster.critical && t('overview.critical'), cluster.engine, cluster.group].filter(Boolean).join(' · ') }}</small>
+        </span>
+        <span class="visually-hidden">{{ t(`overview.needs.${ranked.isSilenced ? 'silenced' : ranked.need}`) }}</span>
+      </div>
+    </th>
+    <td><StateSentence class="clipped now" :sentence="status?.sentence" :title="status && tell(status.sentence)" /></td>
+    <td data-leaves="last"><ClusterStrip :cluster="cluster" :axis="axis" @open="$emit('open', $event)" /></td>
+    <FigureCell class="margin" data-leaves="second" :value="margin" />
+    <FigureCell data-leaves="second" :value="typeset(figures.requests)" />
+    <FigureCell data-leaves="first" :value="typeset(figures.commit, 1)" />
+    <FigureCell data-leaves="first" :value="typeset(figures.lag)" />
+    <td class="end" data-leaves="first" :class="{ faint: count === 0 }">{{ count }}</td>
+  </tr>
+</template>
+
+<style scoped>
+.row { cursor: pointer; line-height: 18px; scroll-margin-top: 64px; }
+.row:hover { background: var(--surface-hover); }
+.row:focus-visible { outline-offset: -2px; }
+.row:not(.low) { box-shadow: inset 0 -1px var(--line); }
+th { font-weight: inherit; text-align: start; }
+.who { position: relative; display: grid; grid-template-columns: 24px minmax(0, 1fr); align-items: center; }
+.clipped, .tall small, .tall .now :deep(.third) { position: relative; display: block; overflow: hidden; text-overflow: ellipsis; }
+small { color: var(--text-3); font-size: var(--text-s); }
+.row:not(.low) .name { font-weight: var(--weight-strong); }
+.low, .tall .now :deep(.third) { font-size: var(--text-s); }
+.low .now, .tall .now :deep(.third) { color: var(--text-2); }
+.low .now :deep(strong) { font-weight: inherit; }
+/* On one line, what is wrong goes before who leads. The title and screen readers have both. */
+.row:not(.tall, .well) .now :deep(.second) { position: absolute; width: 1px; overflow: hidden; clip-path: inset(50%); }
+.needs-you:not(.quorate) .margin { color: var(--state-lost); }
+.behind .end { color: var(--text-3); }
+</style>
