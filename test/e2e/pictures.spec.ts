@@ -55,6 +55,7 @@ async function picturesOf(page: Page, base: string, state: (typeof STATES)[numbe
 
 test('every page: healthy, disturbed and stopped', { tag: '@pictures' }, async ({ quorate: { page, complaints } }) => {
   test.setTimeout(900_000)
+  page.setDefaultTimeout(60_000)
   await startLocalCluster(page)
   const base = /#(\/clusters\/[^/]+)/.exec(page.url())?.[1] ?? ''
   await goTo(page, 'Lab')

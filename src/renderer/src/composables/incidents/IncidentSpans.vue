@@ -35,7 +35,7 @@ const walk = (event: Event, to: 'previousElementSibling' | 'nextElementSibling')
 
 <style scoped>
 .spans { position: absolute; inset: 0; pointer-events: none; }
-button { position: absolute; bottom: 0; height: 60%; box-sizing: content-box; margin-left: -2px; padding: 0 2px; border: 0; border-radius: 2px; background: var(--state-risk); pointer-events: auto; cursor: pointer; forced-color-adjust: none; }
+button { position: absolute; bottom: 0; height: 60%; box-sizing: content-box; margin-left: -2px; padding: 0 2px; border: 0; border-radius: 2px; background: var(--state-risk); box-shadow: 0 0 0 1px var(--surface-1); pointer-events: auto; cursor: pointer; forced-color-adjust: none; }
 button::before { content: ''; position: absolute; inset: -5px -3px 0; }
 button:hover { box-shadow: 0 0 0 1px var(--text-1); }
 .needs-you { height: 100%; background: var(--state-lost); }

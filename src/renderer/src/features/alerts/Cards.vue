@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The open incidents with the latest past ones below, or all past ones. A past incident is a line until it is chosen. */
-import { computed, ref, useTemplateRef, watch } from 'vue'
+import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CheckCheck } from 'lucide-vue-next'
 import type { AlertState } from '../../../../contract/health'
@@ -27,13 +27,14 @@ const cards = computed(() => [...props.open, ...props.lone])
 const calm = computed(() => (props.past.length === 0 ? t('incidents.nothingOpen') : t('incidents.nothingOpenSince', { when: format.value.when(Math.max(...props.past.map(({ untilMs }) => untilMs ?? 0))) })))
 
 const root = useTemplateRef<HTMLElement>('root')
-const isListed = computed(() => [...cards.value, ...props.past].some(({ id }) => id === chosen.value?.id))
+const isAmong = (wanted?: string): boolean => [...cards.value, ...props.past].some(({ id }) => id === wanted)
+const isListed = computed(() => isAmong(chosen.value?.id))
 watch([root, chosen, isListed], () => [...(root.value?.querySelectorAll('article') ?? [])].find(({ dataset }) => dataset['incident'] === chosen.value?.id)?.focus(), { flush: 'post' })
-// A card that ends while it has the focus stays a card, and keeps the focus.
-watch(() => props.past, (past, before) => {
-  const focused = ({ id }: Incident): boolean => id === document.activeElement?.closest('article')?.dataset['incident']
-  const ended = past.find(focused)
-  if (ended && !before.some(focused)) choose(ended)
+// A card that ends or changes its rank while it has the focus stays a card, and keeps the focus.
+watch(cards, async () => {
+  const id = document.activeElement?.closest('article')?.dataset['incident']
+  await nextTick()
+  if (id !== undefined && document.activeElement === document.body && isAmong(id)) chosen.value = { id }
 })
 </script>
 

@@ -4,16 +4,19 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown, vitalOf, type NodeObservation } from '../../../../core/observation'
 import { useFormat, useSilences, useTime } from '../../composables'
+import { useForecast } from '../../composables/vitals/useForecast'
 import { Panel } from '../../ui'
 
 const props = defineProps<{ clusterId: string; observations: readonly NodeObservation[]; nameOf: (id: string) => string }>()
 const LINES_MAX = 5
 const DAY_MS = 86_400_000
+const AHEAD_MS_MAX = 366 * DAY_MS
 const { t, locale } = useI18n()
 const time = useTime()
 const format = useFormat()
 const silences = useSilences()
-const soonest = <Line extends { atMs: number }>(lines: readonly Line[], count: number): Line[] => lines.filter(({ atMs }) => atMs > time.atMs).sort((one, other) => one.atMs - other.atMs).slice(0, count)
+const { forecast } = useForecast(props.clusterId)
+const soonest = <Line extends { atMs: number }>(lines: readonly Line[], count: number): Line[] => lines.filter(({ atMs }) => atMs > time.atMs && atMs <= time.atMs + AHEAD_MS_MAX).sort((one, other) => one.atMs - other.atMs).slice(0, count)
 
 const planned = computed(() => silences.standing(props.clusterId, time.atMs).filter(({ createdAtMs }) => createdAtMs <= time.atMs).map(({ fromMs, untilMs, reason }) =>
   (fromMs > time.atMs ? { atMs: fromMs, text: t('incidents.coming.maintenance', { reason }) } : { atMs: untilMs, text: t('incidents.coming.silence', { reason }) })))
@@ -21,7 +24,9 @@ const certificates = computed(() => props.observations.flatMap((said) => {
   const atMs = vitalOf(said, 'certificate-ends-at')
   return isUnknown(atMs) ? [] : [{ atMs, text: t('incidents.coming.certificate', { name: props.nameOf(said.nodeId) }) }]
 }))
-const lines = computed(() => soonest([...planned.value, ...soonest(certificates.value, 1)], LINES_MAX))
+const areCertificatesFar = computed(() => certificates.value.length > 0 && certificates.value.filter(({ atMs }) => atMs > time.atMs + AHEAD_MS_MAX).length === props.observations.length)
+const full = computed(() => (forecast.value?.fullAtMs ? [{ atMs: forecast.value.fullAtMs, text: t('incidents.coming.full', { name: props.nameOf(forecast.value.nodeId) }) }] : []))
+const lines = computed(() => soonest([...planned.value, ...full.value, ...soonest(certificates.value, 1)], LINES_MAX))
 const when = (atMs: number): string => new Date(atMs).toLocaleString(locale.value, atMs - time.atMs < DAY_MS ? { timeStyle: 'short', hourCycle: 'h23' } : { dateStyle: 'medium' })
 </script>
 
@@ -30,6 +35,7 @@ const when = (atMs: number): string => new Date(atMs).toLocaleString(locale.valu
     <ul>
       <li v-for="({ atMs, text }, at) of lines" :key="at"><time class="faint">{{ when(atMs) }}</time><span>{{ text }}</span><small class="tabular">{{ format.duration(atMs - time.atMs) }}</small></li>
       <li v-if="planned.length === 0" class="faint">{{ t('incidents.coming.none') }}</li>
+      <li v-if="areCertificatesFar" class="faint">{{ t('incidents.coming.noCertificate') }}</li>
     </ul>
   </Panel>
 </template>

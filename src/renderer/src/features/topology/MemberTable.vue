@@ -50,7 +50,7 @@ const rows = computed(() => shown.value.map((node) => {
 table { width: 100%; table-layout: fixed; font-size: var(--text-s); }
 th, td { height: 28px; padding: 0 2px; text-align: left; overflow-wrap: anywhere; }
 tr > :first-child { padding-left: var(--space-3); }
-tr > :last-child { width: 76px; padding-right: var(--space-3); }
+tr > :last-child { width: 84px; padding-right: var(--space-3); }
 thead { border-bottom: 1px solid var(--line); }
 tbody tr:hover { background: var(--surface-hover); }
 .end { width: 54px; text-align: right; }

@@ -14,7 +14,7 @@ export default {
     band: { label: 'Incidents, silences and maintenance over time', maintenance: 'Maintenance', now: 'now', shown: 'shown', until: '{what} · until {when}', draft: 'not set yet' },
     week: 'The last 7 days',
     members: { label: 'Members in short', behind: 'Behind', flush: 'Flush p99', more: 'All {count} members' },
-    coming: { title: 'What is coming', maintenance: 'Maintenance: {reason}', silence: 'A silence ends: {reason}', certificate: 'The first certificate ends, of {name}', full: 'The database of {name} is full', none: 'No maintenance is planned.' },
+    coming: { title: 'What is coming', maintenance: 'Maintenance: {reason}', silence: 'A silence ends: {reason}', certificate: 'The certificate of {name} ends', noCertificate: 'No certificate ends within a year.', full: 'The database of {name} is full', none: 'No maintenance is planned.' },
     report: { fact: '{name}: {text}', cluster: 'Cluster', began: 'Began', ended: 'Ended', lasts: 'not yet', leaderless: 'Without a leader' },
   },
 }
