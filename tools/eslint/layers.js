@@ -51,7 +51,7 @@ export const LAYERS = [
   row(`${R}/composables`, ['src/contract', 'src/core', 'src/wire', `${R}/bridge`], false, ['vue', 'pinia', 'vue-i18n', 'chart.js']),
   // Parts of screens that several screens show, drawn with the components.
   ...['consensus', 'drawing', 'fence', 'sandbox'].map((each) => row(`${R}/composables/${each}`, ['src/contract', 'src/core', `${R}/bridge`, `${R}/composables`, `${R}/ui`], false, ['vue', 'pinia', 'vue-i18n', 'lucide-vue-next'])),
-  row(`${R}/composables/incidents`, FEATURE_MAY, false, VUE),
+  row(`${R}/composables/incidents`, [...FEATURE_MAY, 'src/wire'], false, VUE),
   row(`${R}/composables/ranking`, FEATURE_MAY, false, VUE),
   // The simulator runs in a worker of the window.
   row(`${R}/features/simulator`, [...FEATURE_MAY, 'src/sim'], false, VUE),

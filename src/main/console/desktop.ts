@@ -26,7 +26,7 @@ export interface ParentPort {
 
 const id = v.pipe(v.number(), v.safeInteger())
 const fromHostSchema = v.variant('kind', [
-  v.object({ kind: v.literal('configure'), dataDirectory: v.string(), version: v.string(), nativeBinding: v.nullable(v.string()), firstCluster: v.boolean() }),
+  v.object({ kind: v.literal('configure'), dataDirectory: v.string(), version: v.string(), locale: v.string(), nativeBinding: v.nullable(v.string()), firstCluster: v.boolean() }),
   v.object({ kind: v.literal('client') }),
   v.object({ kind: v.literal('forked'), id, pid: id }),
   v.object({ kind: v.literal('fork-failed'), id, message: v.string() }),

@@ -11,7 +11,7 @@ import { placeOn } from '../../composables/incidents/model'
 import { useIncidentWords } from '../../composables/incidents/useIncidentWords'
 import { useRoom } from '../../ui/drawing/room'
 
-export type Stretch = Pick<Silence, 'fromMs' | 'untilMs'>
+type Stretch = Pick<Silence, 'fromMs' | 'untilMs'>
 const props = defineProps<{ incidents: readonly Incident[]; silences: readonly Silence[]; draft: Stretch | null }>()
 const emit = defineEmits<{ choose: [incident: Incident] }>()
 const HOUR_MS = 3_600_000

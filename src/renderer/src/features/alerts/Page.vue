@@ -11,7 +11,7 @@ import type { Asking } from '../../composables/sandbox/membership'
 import MemberDialog from '../../composables/sandbox/MemberDialog.vue'
 import { useSandbox } from '../../composables/sandbox/useSandbox'
 import { Button, FailureNotice, LoadingState, Segmented } from '../../ui'
-import Band, { type Stretch } from './Band.vue'
+import Band from './Band.vue'
 import Cards from './Cards.vue'
 import Receivers from './Receivers.vue'
 import RuleTable from './RuleTable.vue'
@@ -48,7 +48,7 @@ function choose(id: string): void {
 
 /** What the form begins with; null while no silence is being written. */
 const form = shallowRef<{ readonly members?: readonly string[]; readonly rule?: string | null; readonly planned?: boolean } | null>(null)
-const draft = shallowRef<Stretch | null>(null)
+const draft = shallowRef<{ fromMs: number; untilMs: number } | null>(null)
 let opener: HTMLElement | null = null
 function write(wanted: typeof form.value): void {
   opener = document.activeElement?.closest('article') ?? (document.activeElement as HTMLElement | null)
