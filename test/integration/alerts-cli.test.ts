@@ -30,6 +30,7 @@ test('a member dies in its silence, is told when that ends, and can be read abou
   const [{ alerts }, listed] = await Promise.all([json<{ alerts: object[] }>('alerts', 'orders', '--since', '1h30m'), json<{ incidents: object[] }>('incidents')])
   expect(alerts).toContainEqual(expect.objectContaining({ id: fired.id, cluster: 'orders', phase: 'firing', silencedUntilMs: null }))
   expect(listed).toMatchObject({ version: 1, isLive: false })
+  expect(listed.incidents).toContainEqual(expect.objectContaining({ clusterId, untilMs: null, what: expect.stringContaining('killed') as unknown }))
   // Reading has left no trace.
   expect((await json<{ events: { atMs: number }[] }>('events')).events[0]?.atMs).toBeLessThanOrEqual(stoppedAtMs)
 })

@@ -17,6 +17,11 @@ import { silenceCommands } from './silences'
 const PAGE_ROWS = 1_000
 const EVENTS_LISTED_MAX = 50_000
 
+interface Given {
+  readonly since: string
+  readonly json?: boolean
+}
+
 interface List {
   readonly headings: readonly string[]
   readonly rows: readonly (readonly string[])[]
@@ -73,20 +78,20 @@ const events: Read = async ({ client, clusterId, nameOf }, fromMs) => {
   return ok({ headings: ['TIME', 'CLUSTER', 'SEVERITY', 'KIND', 'WHAT'], rows, entries, truncated })
 }
 
-async function list(name: string, read: Read, since: string, records: Records): Promise<Result<Outcome>> {
+async function list(name: string, read: Read, { since, json }: Given, records: Records): Promise<Result<Outcome>> {
   const span = parseSpan(since)
   const listed = span.ok ? await read(records, Math.max(0, Date.now() - span.value)) : span
   if (!listed.ok) return listed
   const { headings, rows, entries, truncated } = listed.value
   const { isLive } = records
   const notes = [...(isLive ? [] : ['No console runs: this is what was recorded until it stopped.']), ...(truncated ? [`Only the newest ${rows.length} are listed.`] : [])]
-  return ok({ ...table(headings, rows, `No ${name} in the last ${since}.`, { [name]: entries, truncated, isLive }), stderr: notes.map((note) => `${note}\n`).join('') })
+  return ok({ ...table(headings, rows, `No ${name} in the last ${since}.`, { [name]: entries, truncated, isLive }), stderr: json ? '' : notes.map((note) => `${note}\n`).join('') })
 }
 
 export function listCommands(dataDirectory: string, finish: Finish): Command[] {
   const command = (name: string, description: string, read: Read): Command => recordsCommand(name, description, dataDirectory)
     .argument('[cluster]', 'name or id; without it, all clusters').option('--since <span>', 'how far back: 30m, 2h, 7d', '24h')
-    .action(async (cluster: string | undefined, { since }: { since: string }, own: Command) => finish(await onRecords(own, cluster, (records) => list(name, read, since, records))))
+    .action(async (cluster: string | undefined, given: Given, own: Command) => finish(await onRecords(own, cluster, (records) => list(name, read, given, records))))
     .addHelpText('after', `
 Newest first. Without a running console the data folder is read; no cluster is started.
 
