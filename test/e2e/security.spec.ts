@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs'
 import type { DesktopApi } from '../../src/contract/desktop-api'
 import { expect, openQuorate, processTree, test } from './support'
+import { goTo, startLocalCluster } from './support/story'
 
 declare global {
   interface Window {
@@ -85,6 +86,24 @@ test('each load has a nonce of its own', async () => {
   const [first, second] = [await nonceOf(), await nonceOf()]
   expect(first).toMatch(/^[A-Za-z0-9+/]{22}==$/)
   expect(second).not.toBe(first)
+})
+
+// Before the next test: after a navigation that was blocked, Playwright presses nothing.
+test('a command gets alerts only after a yes in a dialog that the page cannot answer', async () => {
+  const { page, app } = quorate
+  await startLocalCluster(page)
+  await goTo(page, 'Incidents')
+  await page.getByRole('radio', { name: 'Rules' }).click()
+  const receivers = page.getByRole('region', { name: 'Where alerts go' })
+  await receivers.getByRole('radio', { name: 'Command' }).click()
+  await app!.evaluate(({ dialog }) => void Object.assign(dialog, { showMessageBox: ({ detail }: { detail: string }) => Promise.resolve({ response: Number(detail.startsWith('cat\n')) }) }))
+  for (const [program, told] of [['false', /run this in a terminal/], ['cat', /^cat$/]] as const) {
+    await receivers.getByLabel('Program').fill(program)
+    await page.keyboard.press('Enter')
+    await expect(receivers.getByText(told)).toBeVisible()
+  }
+  await receivers.getByRole('button', { name: /^Test/ }).click()
+  await expect(receivers.getByText(/^delivered/)).toBeVisible()
 })
 
 test('nothing leads away from the page, and no window opens', async () => {

@@ -3,7 +3,7 @@
 import { computed, onMounted, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BellOff, X } from 'lucide-vue-next'
-import { SILENCE_LIMITS, type NewSilence, type Silence, type SilenceScope as Scope } from '../../../../contract/silences'
+import { isInForce, quietUntilMs, SILENCE_LIMITS, type NewSilence, type Silence, type SilenceScope as Scope } from '../../../../contract/silences'
 import { useAlerts, useFailure, useFormat, useRequest, useSentence, useSilences, useTime } from '../../composables'
 import { Button, FailureNotice, Field, IconButton, Panel, Segmented, TextInput } from '../../ui'
 import { flawOf, fullHourAfter, HOUR_MS, inputOf, morningAfter, shortTime, stillRinging } from './silence-draft'
@@ -34,12 +34,21 @@ const ends = computed(() => [
 const heading = computed(() => t(props.planned ? 'silences.maintenance' : 'silences.silence'))
 const action = computed(() => (flaw.value === null ? t(props.planned ? 'silences.plan' : 'silences.set', { from: at(fromMs.value), until: at(untilMs.value) }) : heading.value))
 
-const firing = computed(() => (props.planned ? [] : scope.value.clusterId === null ? alerts.firing : alerts.firingOf(scope.value.clusterId)))
+/** What would ring without this silence. */
+const firing = computed(() => {
+  const others = (silences.all ?? []).filter((each) => each.id !== props.replaces?.id && isInForce(each, time.nowMs))
+  const open = props.planned ? [] : (alerts.active ?? [])
+  return open.filter((alert) => alert.phase === 'firing' && alert.clusterId === (scope.value.clusterId ?? alert.clusterId) && quietUntilMs(others, alert) === null)
+})
 const ringing = computed(() => stillRinging(scope.value, firing.value))
 const reach = computed(() => (scope.value.rule !== null ? 'rule' : scope.value.members.length > 0 ? 'members' : 'all'))
 
 const reasonInput = useTemplateRef<{ focus(): void }>('reasonInput')
-onMounted(() => reasonInput.value?.focus())
+const form = useTemplateRef<HTMLElement>('form')
+onMounted(() => {
+  form.value?.scrollIntoView({ block: 'nearest' })
+  reasonInput.value?.focus()
+})
 const wasTried = ref(false)
 const { run, busy, failure } = useRequest((_signal, wanted: NewSilence) => silences.add(wanted))
 async function set(): Promise<void> {
@@ -65,7 +74,7 @@ function onKey(event: KeyboardEvent): void {
 <template>
   <Panel :heading="heading" @keydown="onKey">
     <template #tools><IconButton size="s" :label="t('silences.close')" keys="Escape" @press="emit('close')"><X :size="14" aria-hidden="true" /></IconButton></template>
-    <form novalidate @submit.prevent="set">
+    <form ref="form" novalidate @submit.prevent="set">
       <fieldset>
         <legend>{{ t('silences.what') }}</legend>
         <SilenceScope v-model="scope" :cluster-id="clusterId" />

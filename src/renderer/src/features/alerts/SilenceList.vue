@@ -1,16 +1,16 @@
 <script setup lang="ts">
-/** The silences of a cluster that are in force or planned at the moment of the time bar. `withPast` adds those that are over. */
+/** The silences of a cluster that are in force or planned at the moment of the time bar. `withPast` adds those that are over, and what each quiets now. */
 import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isMaintenance, type Silence } from '../../../../contract/silences'
-import { useDerivation, useSilences, useTime, useToasts } from '../../composables'
+import { isMaintenance, quietUntilMs, type Silence } from '../../../../contract/silences'
+import { useAlerts, useDerivation, useSentence, useSilences, useTime, useToasts } from '../../composables'
 import { Button, LoadingState, Panel } from '../../ui'
 import { shortTime } from './silence-draft'
 import SilenceForm from './SilenceForm.vue'
 
 const props = defineProps<{ clusterId: string; withPast?: boolean }>()
 const { t, locale } = useI18n()
-const [time, silences, toasts] = [useTime(), useSilences(), useToasts()]
+const [time, silences, toasts, alerts, say] = [useTime(), useSilences(), useToasts(), useAlerts(), useSentence()]
 const derivation = useDerivation(() => props.clusterId)
 const edited = shallowRef<string | null>(null)
 const list = useTemplateRef<HTMLElement>('list')
@@ -24,7 +24,9 @@ function rowOf(silence: Silence, isOver: boolean) {
     t(`silences.times.${isOver ? 'over' : isMaintenance(silence) ? 'maintenance' : 'inForce'}`, times), clusterId === null && t('silences.allClusters'),
     members.map(nameOf).join(', ') || t('silences.allMembers'), rule === null ? t('silences.allRules') : t(`alerts.codes.${rule}`),
   ]
-  return { silence, isPlanned, isOver, facts: facts.filter(Boolean).join(' · ') }
+  const open = props.withPast && time.isLive && !isOver && !isPlanned ? (alerts.active ?? []) : []
+  const quiet = open.filter((alert) => alert.phase === 'firing' && alert.clusterId === props.clusterId && quietUntilMs([silence], alert) !== null)
+  return { silence, isPlanned, isOver, quiet, facts: facts.filter(Boolean).join(' · ') }
 }
 const rows = computed(() => {
   const standing = silences.standing(props.clusterId, time.atMs).filter(({ createdAtMs }) => createdAtMs <= (time.viewMs ?? Infinity))
@@ -51,10 +53,14 @@ async function end(silenceId: string): Promise<void> {
       <LoadingState v-if="silences.all === null" />
       <p v-else-if="rows.length === 0" class="faint">{{ t('silences.none') }}</p>
       <ul v-else>
-        <li v-for="{ silence, isPlanned, isOver, facts } of rows" :key="silence.id">
+        <li v-for="{ silence, isPlanned, isOver, quiet, facts } of rows" :key="silence.id">
           <SilenceForm v-if="edited === silence.id" class="form" :cluster-id="clusterId" :replaces="silence" :planned="isPlanned" @close="backToList" />
           <template v-else>
-            <div class="words" :class="{ planned: isPlanned, over: isOver }"><strong>{{ silence.reason }}</strong><small>{{ facts }}</small></div>
+            <div class="words" :class="{ planned: isPlanned, over: isOver }">
+              <strong>{{ silence.reason }}</strong>
+              <small>{{ facts }}</small>
+              <p v-for="alert of quiet" :key="alert.id">{{ t('silences.quiet', { what: say(alert.sentence) }) }}</p>
+            </div>
             <template v-if="time.isLive && !isOver">
               <Button size="s" variant="quiet" :aria-label="`${t('silences.edit')}: ${silence.reason}`" @press="edited = silence.id">{{ t('silences.edit') }}</Button>
               <Button size="s" variant="quiet" :aria-label="`${t('silences.end')}: ${silence.reason}`" @press="end(silence.id)">{{ t('silences.end') }}</Button>

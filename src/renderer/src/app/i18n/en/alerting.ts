@@ -5,7 +5,7 @@ export default {
     allClusters: 'all clusters', allRules: 'all rules', allMembers: 'all members', from: 'From', until: 'Until', endsAt: 'Ends at', choose: 'Choose…', lasts: 'for {span}',
     reason: 'Reason', reasonPlaceholder: 'Why, for whoever finds it', set: 'Silence until {until}', plan: 'Plan {from} to {until}',
     flaws: { incomplete: 'Give a whole date and time.', backwards: 'The end must be in the future, and after the start.', far: 'A silence ends within a year.', reason: 'A silence needs a reason.' },
-    quiets: 'Quiets {count} of {n} alert now. | Quiets {count} of {n} alerts now.', rings: 'Still rings: {what}', more: 'And {n} more.',
+    quiets: 'Quiets {count} of {n} alert now. | Quiets {count} of {n} alerts now.', quiet: 'Quiets: {what}', rings: 'Still rings: {what}', more: 'And {n} more.',
     reach: {
       all: 'Every alert leaves the counts. Nothing rings, even if writes stop.',
       members: 'Alerts of these members leave every count. Those of the whole cluster ring.',

@@ -7,7 +7,7 @@ export default {
     allClusters: '所有集群', allRules: '所有规则', allMembers: '所有成员', from: '开始', until: '直到', endsAt: '结束时间', choose: '自选…', lasts: '持续 {span}',
     reason: '原因', reasonPlaceholder: '向看到它的人说明缘由', set: '静默至 {until}', plan: '计划于 {from} 至 {until}',
     flaws: { incomplete: '请填写完整的日期和时间。', backwards: '结束时间须晚于现在和开始时间。', far: '静默须在一年内结束。', reason: '静默需要填写原因。' },
-    quiets: '将静默当前 {n} 条告警中的 {count} 条。', rings: '仍会提醒：{what}', more: '另有 {n} 条。',
+    quiets: '将静默当前 {n} 条告警中的 {count} 条。', quiet: '已静默：{what}', rings: '仍会提醒：{what}', more: '另有 {n} 条。',
     reach: {
       all: '所有告警都不再计数。即使写入停止也不会提醒。',
       members: '这些成员的告警不再计数。整个集群的告警照常提醒。',
