@@ -46,7 +46,7 @@ const playLabel = computed(() => (time.isLive ? t('shell.time.pause') : time.pla
   <section class="time-bar" :class="{ at: !time.isLive }" :aria-label="t('shell.time.label')">
     <div class="controls">
       <IconButton size="s" :label="t('shell.time.previous')" :disabled="!previous" @press="previous && time.goTo(previous.atMs)"><SkipBack :size="14" /></IconButton>
-      <IconButton size="s" :label="playLabel" v-bind="route.meta.ownTime === true ? {} : { keys: 'Space' }" @press="time.togglePause()"><Pause v-if="time.isLive || time.playing" :size="14" /><Play v-else :size="14" /></IconButton>
+      <IconButton size="s" :label="playLabel" keys="Space" @press="time.togglePause()"><Pause v-if="time.isLive || time.playing" :size="14" /><Play v-else :size="14" /></IconButton>
       <IconButton size="s" :label="t('shell.time.next')" :disabled="!next" @press="next && time.goTo(next.atMs)"><SkipForward :size="14" /></IconButton>
       <Select v-if="!time.isLive" v-model="speed" class="speed" size="s" :label="t('shell.time.speed')" :options="speeds" />
     </div>
