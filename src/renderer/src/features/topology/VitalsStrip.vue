@@ -15,6 +15,8 @@ import { useForecast } from '../../composables/vitals/useForecast'
 import { useVitals, useVitalWords } from '../../composables/vitals/useVitals'
 
 const ROWS = [...['requests', 'flush', 'commit', 'pending', 'answer'].flatMap((id) => recentRows('p99').filter((row) => row.id === id)), DATABASE]
+/** Below two, so that even the shortest stretch has whole minutes: times with seconds would overlap. */
+const TICKS_MAX = 1.9
 
 const props = defineProps<{ clusterId: string }>()
 const { t, locale } = useI18n()
@@ -57,7 +59,7 @@ const tiles = computed(() => charts.value.map(({ row, ...chart }) => {
           bare :label="titleOf(row)" :series="lines" :from-ms="range.fromMs" :to-ms="range.toMs" :locale="locale" :moment-ms="time.viewMs" :ceiling-at-least="ceiling" :marks="marks"
           :format-value="(value) => textOf(row, value)" :no-value-text="t('page.noValue')" @seek="time.goTo" @click="router.push(to)"
         />
-        <TimeAxis :range="range" :ticks-max="2" :locale="locale" />
+        <TimeAxis :range="range" :ticks-max="TICKS_MAX" :locale="locale" />
       </template>
     </div>
   </section>
