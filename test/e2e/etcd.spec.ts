@@ -40,6 +40,10 @@ test('etcd is attached, loses its leader, and says so itself', async ({ quorate 
     await expect.poll(async () => page.getByText(/was elected leader in term/).allInnerTexts().then((all) => all.some((text) => Number(/term (\d+)/.exec(text)?.[1]) > term))).toBe(true)
     await goTo(page, 'Incidents')
     await expect(page.getByText(new RegExp(`${leader} does not answer`)).first()).toBeVisible()
+    await page.getByRole('button', { name: 'Copy the report' }).first().click()
+    await expect(page.getByText('Copied', { exact: true })).toBeAttached()
+    await page.context().grantPermissions(['clipboard-read'])
+    expect(await page.evaluate(() => navigator.clipboard.readText())).toMatch(/^# .*\*\*Cluster\*\*: /s)
     await goTo(page, 'Consensus')
     await page.screenshot({ path: screenshotPath(`etcd-consensus-${transport}`) })
   } finally {

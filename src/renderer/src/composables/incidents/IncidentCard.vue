@@ -101,7 +101,7 @@ async function acknowledge(): Promise<void> {
         <Button variant="quiet" @press="write(null)">{{ t('page.cancel') }}</Button>
       </form>
     </div>
-    <IncidentParts v-if="brief && steps.length > 0" class="section" :parts="steps" :view-ms="time.viewMs" @open="open" />
+    <IncidentParts v-if="brief && steps.length > 0" class="section steps" :parts="steps" :view-ms="time.viewMs" @open="open" />
     <div v-if="incident.parts.length > (brief ? steps.length : 0)" class="section">
       <button type="button" class="fold" :aria-expanded="isUnfolded" @click="wantsUnfolded = !isUnfolded">
         <ChevronRight :size="13" aria-hidden="true" />{{ counted.length > 0 ? t('incidents.parts', { list: counted.join(t('incidents.comma')) }) : t('incidents.course') }}
@@ -137,4 +137,5 @@ dt { color: var(--text-3); font-size: var(--text-s); }
 .fold[aria-expanded='true'] svg { rotate: 90deg; }
 .left-out { padding: 3px var(--space-3) 3px 33px; }
 @media (max-width: 640px) { dl { display: block; } }
+@media (max-height: 760px) { .steps:not(:last-child) { display: none; } }
 </style>
