@@ -17,7 +17,7 @@ import { channelPair } from '../src/wire/channel'
 import { clientOver } from '../src/wire/client'
 
 const [START_MS, HOUR_MS, LOOK_EVERY_MS] = [20_000, 3_600_000, 200]
-const FILE = 'src/main/console/healthy-hour.ndjson.br'
+const FILE = 'test/scenarios/incidents/healthy-hour.ndjson.br'
 
 function value<Value>(result: Result<Value>): Value {
   if (!result.ok) throw new Error(result.error.message)

@@ -46,6 +46,8 @@ export function needOf(findings: Findings): Need {
   const { survey, state, margin } = findings
   const issue = worstIssue(findings)
   if (state === 'no-quorum' || issue?.severity === 'critical' || (state === 'at-risk' && margin.canLose === 0 && !isUnrecorded(survey))) return 'needs-you'
+  // From here, a cluster that has lost its power looks like one that cannot be reached.
+  if (state === 'unknown' && survey.voters.some(({ stale, observation }) => !stale && observation?.reachability === 'timeout')) return 'needs-you'
   return state === 'stopped' || (state === 'quorate' && issue === undefined) ? 'well' : 'watch'
 }
 

@@ -1,11 +1,11 @@
 /** What members say during a disturbance, and the incidents that the console makes of it. */
 import { describe, expect, test, vi } from 'vitest'
-import { CONSOLE_SENTENCES } from '../../contract/console-sentences'
-import type { FaultInForce } from '../../contract/sandbox'
-import { NO_SPACE, type NodeObservation, type Reachability } from '../../core/observation'
-import { say } from '../../core/observe'
-import { answered, expecting, link, NOW, silent } from '../../core/observe/cluster.fixture'
-import { Watching } from './watching.fixture'
+import { CONSOLE_SENTENCES } from '../../../src/contract/console-sentences'
+import type { FaultInForce } from '../../../src/contract/sandbox'
+import { NO_SPACE, type NodeObservation, type Reachability } from '../../../src/core/observation'
+import { say } from '../../../src/core/observe'
+import { answered, expecting, link, NOW, silent } from '../../../src/core/observe/cluster.fixture'
+import { Watching } from './watching'
 
 const POLL_MS = 500
 const RUNNING = { phase: 'running', nodes: [], faults: [], operation: null, options: {} } as const
@@ -110,6 +110,10 @@ test('what the user stops, starts or hands over is no incident, and hides no fai
   cluster.pass(5, { down: { n1: 'stopped', n5: 'timeout' } }).pass(5, { lab: { ...RUNNING, phase: 'stopped' } })
   cluster.pass(4, { ...WELL, lab: { ...RUNNING, phase: 'starting' }, leader: null }).pass(10, { lab: RUNNING, leader: 'n2', term: 5 })
   expect(cluster.cards()).toEqual(['over: n5 went silent. Then the cluster was stopped.'])
+})
+
+test('a cluster that falls silent as a whole needs you', () => {
+  expect(new Cluster().pass(10, { down: { n1: 'timeout', n2: 'timeout', n3: 'timeout' } }).notified).toMatchObject([{ body: expect.stringMatching(/^n1, n2, n3 went silent\./) as string }])
 })
 
 test('one late answer, or a link that is down once for a second, is none', () => {
