@@ -16,7 +16,7 @@ import { Backfill, type BackfillOptions } from './backfill'
 import { recordedEvent, type NewEvent } from './events'
 import { Health, Receivers, type AlertPersistence, type AlertTransition, type KeptList } from './health'
 import { historyHandlers, openHistory, type History } from './history'
-import { Incidents, type Scene } from './incidents'
+import { Incidents, startingIn, type Scene } from './incidents'
 import type { Settled } from './live'
 import { notificationText } from './notification'
 import type { ConsoleOptions } from './options'
@@ -87,8 +87,9 @@ export class Recorder {
     // A console that is behind knows nothing new: no alert begins or ends by that.
     if (derivation.state === 'behind') return
     const withHosts = { ...derivation, issues: [...derivation.issues, ...hostIssuesOf(clusterId, this.given.hosts(clusterId), this.health.thresholds(clusterId))] }
-    this.health.observe(withHosts)
-    this.incidents.observe({ moment, derivation: withHosts, events, alerts: this.health.open(clusterId), lab: this.given.lab(clusterId) })
+    const lab = this.given.lab(clusterId)
+    this.health.observe(withHosts, startingIn(lab))
+    this.incidents.observe({ moment, derivation: withHosts, events, alerts: this.health.open(clusterId), lab })
   }
 
   event(event: NewEvent): void {

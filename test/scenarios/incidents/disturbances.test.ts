@@ -116,6 +116,13 @@ test('a cluster that falls silent as a whole needs you', () => {
   expect(new Cluster().pass(10, { down: { n1: 'timeout', n2: 'timeout', n3: 'timeout' } }).notified).toMatchObject([{ body: expect.stringMatching(/^n1, n2, n3 went silent\./) as string }])
 })
 
+test('a member that starts slowly raises no alert, until its start meets trouble', () => {
+  const n1 = { nodeId: 'n1', member: 'voter', state: 'starting', pid: 1, address: '', port: 1, directory: '', restarts: 0, runsWith: null } as const
+  const cluster = new Cluster().pass(10, { down: { n1: 'unknown' }, lab: { ...RUNNING, nodes: [n1] } })
+  expect([cluster.recorder.health.open().map(({ phase }) => phase), cluster.cards()]).toEqual([['pending'], []])
+  expect(cluster.pass(5, { lab: { ...RUNNING, nodes: [{ ...n1, reason: 'It is started again in 2 s.' }] } }).cards()).toHaveLength(1)
+})
+
 test('one late answer, or a link that is down once for a second, is none', () => {
   expect(new Cluster().pass(1, { down: { n1: 'timeout' } }).pass(5, WELL).pass(1, { cut: ['n1 n3'] }).pass(5, WELL).cards()).toEqual([])
 })

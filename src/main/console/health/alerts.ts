@@ -45,6 +45,8 @@ export interface AlertStep {
   readonly canTell: (alert: Pick<AlertState, 'nodeId' | 'peerId'>) => boolean
   /** Stopped on purpose: open alerts end, and none is raised. */
   readonly paused: boolean
+  /** Whether an issue comes of something that the user has asked for. Its alert stays pending meanwhile. */
+  readonly isExpected?: (issue: HealthIssue) => boolean
   readonly rules: ReadonlyMap<string, AlertRule>
   /** Whom an issue is about, and whether it is silenced. */
   readonly about: (issue: HealthIssue) => Pick<AlertState, 'members' | 'silencedUntilMs'>
@@ -96,7 +98,7 @@ function watchedSince({ lastStepMs, settledAtMs }: AlertBook, atMs: number): { c
 function next(tracked: TrackedAlert, issue: HealthIssue | undefined, step: AlertStep, countedMs: number): TrackedAlert {
   const rule = step.rules.get(tracked.alert.code)
   if (step.paused || rule?.enabled !== true) return { ...tracked, alert: resolve(tracked.alert, step.atMs) }
-  if (issue !== undefined) return hold(tracked, issue, rule, step, countedMs)
+  if (issue !== undefined) return hold(tracked, issue, rule, step, step.isExpected?.(issue) === true ? 0 : countedMs)
   return step.canTell(tracked.alert) ? miss(tracked, rule, step.atMs, countedMs) : { ...tracked, told: false }
 }
 

@@ -38,6 +38,8 @@ export interface HealthPorts {
 
 export type AlertTransition = 'alert-fired' | 'alert-resolved' | 'alert-acknowledged' | 'alert-silenced' | 'alert-unsilenced'
 
+/** What follows from members that are not there yet. */
+const OF_ABSENCE = ['quorum-at-risk', 'low-availability', 'no-leader']
 const SEVERITIES = ['critical', 'warning', 'info']
 
 const gravestFirst = (left: AlertState, right: AlertState): number =>
@@ -111,8 +113,8 @@ export class Health {
     },
   } satisfies Handlers<typeof healthContract & typeof silencesContract>
 
-  /** The state of a cluster now. Call it for each new derivation, and each second where there is none. */
-  observe(derivation: ClusterDerivation): void {
+  /** The state of a cluster now. Call it for each new derivation, and each second where there is none. `starting`: members whose process the console is starting. */
+  observe(derivation: ClusterDerivation, starting: readonly string[] = []): void {
     const { clusterId, issues, state, topology } = derivation
     const atMs = derivation.atMs
     this.members.set(clusterId, topology.nodes)
@@ -121,6 +123,7 @@ export class Health {
     const stale = new Set(topology.nodes.flatMap((node) => (node.stale ? [node.id] : [])))
     const { book, changed, fired } = stepAlerts(before, {
       clusterId, atMs, issues, rules: this.rules.of(clusterId), paused: this.ports.isPaused(clusterId), about: (issue) => this.about(issue),
+      isExpected: ({ code, nodeId }) => (code === 'node-failed' ? starting.includes(nodeId ?? '') : starting.length > 0 && OF_ABSENCE.includes(code)),
       canTell: ({ nodeId, peerId }) => {
         if (nodeId !== null && stale.has(nodeId)) return false
         return peerId !== null ? !stale.has(peerId) : nodeId !== null || state !== 'unknown'

@@ -12,7 +12,7 @@ import { disturbs, hasCause, holderOf, isAbout, type Holder } from './belonging'
 import { addPart, draftOf, note, words, type Case } from './case'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { outcomeOf, Reigns } from './reigns'
-import { headOf, isCause, rankOf, signsOf, widened, type Scene, type Sign } from './signs'
+import { headOf, isCause, rankOf, signsOf, startingIn, widened, type Scene, type Sign } from './signs'
 
 const PART_OF: Partial<Record<ClusterEvent['kind'], IncidentPartKind>> = { 'node-down': 'member', 'node-up': 'member', 'leader-elected': 'election', 'link-down': 'link', 'link-up': 'link' }
 
@@ -20,7 +20,7 @@ const isStopped = ({ lab }: Scene): boolean => lab?.phase === 'stopped' || lab?.
 
 /** Quorate itself starts, stops or changes something. */
 const isBeingChanged = ({ lab, derivation }: Scene): boolean => lab !== null && (
-  lab.phase !== 'running' || isUnderWay(lab.operation) || lab.nodes.some(({ state, reason }) => state === 'starting' && reason === undefined)
+  lab.phase !== 'running' || isUnderWay(lab.operation) || startingIn(lab).length > 0
   || lab.faults.some(({ fault, sinceMs }) => fault.kind === 'stopped' && derivation.atMs - sinceMs < LIMITS.togetherMs))
 
 export class Book {

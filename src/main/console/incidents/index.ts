@@ -1,2 +1,2 @@
 export { Incidents } from './incidents'
-export type { Scene } from './signs'
+export { startingIn, type Scene } from './signs'

@@ -39,6 +39,9 @@ const NO_SPACE = /^(no-?space|disk-nearly-full)$/i
 
 export const isCause = ({ family }: Pick<Sign, 'family'>): boolean => family !== 'effect'
 
+/** Members whose start is under way and has met no trouble. */
+export const startingIn = (lab: Scene['lab']): string[] => (lab?.nodes ?? []).flatMap(({ nodeId, state, reason }) => (state === 'starting' && reason === undefined ? [nodeId] : []))
+
 export const nameIn = ({ derivation }: Scene, nodeId: string): string => derivation.topology.nodes.find(({ id }) => id === nodeId)?.name ?? nodeId
 
 function named(scene: Scene, nodeIds: readonly string[]): Sentence['parameters'] {

@@ -111,6 +111,12 @@ describe('a webhook', () => {
     })))
   })
 
+  test.each(['https://me:s3cret@pager.test/', 'https://pager.test/?key=s3cret'])('at %s is refused without a secret store', async (url) => {
+    const { receivers, files } = receiversOf({ secrets: { seal: () => Promise.resolve(null), unseal: () => Promise.resolve(null) } })
+    expect(await receivers.handlers['receivers.add']({ clusterId: null, target: { kind: 'webhook', url } })).toMatchObject({ error: { code: 'invalid-input' } })
+    expect(JSON.stringify([...files])).not.toContain('s3cret')
+  })
+
   test('that redirects has failed, and its secret is in no file, list or failure', async () => {
     const { got, target } = await serve((response) => response.writeHead(307, { location: '/elsewhere' }).end('s3cret'))
     const { receivers: { handlers }, files, failures } = receiversOf()

@@ -97,21 +97,24 @@ export class Receivers {
   }
 
   private async add({ clusterId, target }: NewReceiver): Promise<Result<Receiver, CommonErrorCode>> {
-    const named = target.kind === 'command' ? { name: commandLine(target.command), target } : await this.sealed(target.url)
-    if (named === null) return fail('invalid-input', 'This is no address of a webhook.', 'Begin it with https:// or http://.')
+    const named = target.kind === 'command' ? ok({ name: commandLine(target.command), target }) : await this.sealed(target.url)
+    if (!named.ok) return named
     if (clusterId !== null && this.ports.nameOf(clusterId) === null) return fail('not-found', 'There is no such cluster.', 'It may have been removed.')
     if (this.all.length >= RECEIVER_LIMITS.receiversMax) return fail('too-large', `There are ${RECEIVER_LIMITS.receiversMax} receivers already.`, 'Remove one first.')
-    const added = this.open({ id: randomBytes(4).toString('hex'), clusterId, alerts: [], ...named })
+    const added = this.open({ id: randomBytes(4).toString('hex'), clusterId, alerts: [], ...named.value })
     const kept = this.keep([...this.all, added])
     if (this.alerts !== null) this.follow(this.alerts)
     return kept.ok ? ok(shown(added)) : kept
   }
 
-  private async sealed(text: string): Promise<Pick<Kept, 'name' | 'target'> | null> {
+  private async sealed(text: string): Promise<Result<Pick<Kept, 'name' | 'target'>, 'invalid-input'>> {
     const url = URL.canParse(text) ? new URL(text) : null
-    if (url === null || !['http:', 'https:'].includes(url.protocol)) return null
+    if (url === null || !['http:', 'https:'].includes(url.protocol)) return fail('invalid-input', 'This is no address of a webhook.', 'Begin it with https:// or http://.')
     const sealed = await this.ports.secrets.seal(url.href)
-    return { name: url.origin, target: { kind: 'webhook', url: sealed ?? url.href, isSealed: sealed !== null } }
+    if (sealed === null && url.username + url.password + url.search !== '') {
+      return fail('invalid-input', 'This address may hold a secret, and there is no secret store.', 'Leave out user, password and query, or use a command.')
+    }
+    return ok({ name: url.origin, target: { kind: 'webhook', url: sealed ?? url.href, isSealed: sealed !== null } })
   }
 
   private remove(receiverId: string): Result<null, CommonErrorCode> {
