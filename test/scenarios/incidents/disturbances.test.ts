@@ -102,6 +102,37 @@ test('another cause is another incident, each ends by itself, and only the one t
   expect(cluster.pass(10, { leader: 'n3', term: 3 }).cards()[2]).toContain('n2 stepped down')
 })
 
+test.each<[string, Parameters<Cluster['pass']>[1]]>([
+  ['n3 went silent.', { down: { n1: 'refused', n3: 'timeout' } }],
+  ['n2 began to refuse connections.', { down: { n1: 'refused', n2: 'refused' }, leader: null }],
+  ['n2 stepped down as leader.', { leader: null }],
+  ['n3 is cut off from n2.', { cut: ['n2 n3'], leader: null }],
+])('the second failure stops writes, gets the outage and wakes somebody: %s', (cause, second) => {
+  const cluster = new Cluster().pass(20, { down: { n1: 'refused' } }).pass(15, second)
+  expect(cluster.cards()).toEqual(['open: n1 began to refuse connections.', `open: ${cause} Nobody leads.`])
+  expect(cluster.notified.map(({ body }) => /Writes (go on|have stopped)/.exec(body)?.[1])).toEqual(['go on', 'have stopped'])
+  cluster.pass(1, { down: { n1: 'refused' }, cut: [], leader: null }).pass(10, { leader: 'n3', term: 3 })
+  expect(cluster.cards()).toEqual(['open: n1 began to refuse connections.', `over: ${cause} Writes stopped. n3 took over after 16 s in term 3.`])
+})
+
+test('what fails on a member after it is back is another incident; a partition that hides a cut link does not end that', () => {
+  const cluster = new Cluster().pass(5, { down: { n1: 'refused' } }).pass(1, WELL).pass(5, { down: { n1: 'timeout' } }).pass(20, { down: {}, cut: ['n1 n3'] }).pass(15, { cut: ['n1 n2', 'n1 n3'] })
+  expect(cluster.cards()).toEqual(['over: n1 began to refuse connections.', 'over: n1 went silent.', 'open: n1 and n3 do not hear each other.', 'open: n1 is cut off from n2, n3.'])
+})
+
+test('a member that crashes again and again soon stays on one card', () => {
+  const cluster = new Cluster()
+  for (let i = 0; i < 6; i++) cluster.pass(5, { down: { n1: 'refused' } }).pass(5, WELL)
+  expect(cluster.cards()).toEqual(['over: n1 began to refuse connections.', 'open: n1 began to refuse connections. It happened 5 times.'])
+})
+
+test('an outage goes on over a restart of the console', () => {
+  const cluster = new Cluster().pass(10, { down: { n1: 'refused', n2: 'timeout' }, leader: null })
+  cluster.restart(2_000)
+  expect(cluster.pass(10).cards()).toEqual([expect.stringContaining('n1, n2 stopped answering. Nobody leads.')])
+  expect(cluster.pass(10, { ...WELL, leader: 'n3', term: 5 }).incidents()).toMatchObject([{ cost: { leaderlessMs: 19_460 } }])
+})
+
 test('what the user stops, starts or hands over is no incident, and hides no failure', () => {
   const cluster = new Cluster(5).pass(1, { lab: RUNNING, leader: 'n1', term: 3 })
   cluster.recorder.event({ atMs: Date.now(), clusterId: 'c1', nodeId: null, kind: 'operation-members-changed', severity: 'info', sentence: { key: '', parameters: {} } })

@@ -12,7 +12,7 @@ export interface Holder {
 /** Families that cost the group votes, so that elections and waiting writes may follow. */
 const DISTURBING: readonly Family[] = ['member', 'lie', 'network', 'effect', 'planned']
 /** Families that have one remedy for all members. */
-const SHARED: readonly Family[] = ['space', 'certificate']
+export const SHARED: readonly Family[] = ['space', 'certificate']
 /** What a member that was away or lied brings with it. A flush that a hanging member had begun looks like a slow disk. */
 const OF_A_MEMBER: readonly Family[] = ['member', 'lie', 'network', 'disk', 'planned']
 
@@ -20,6 +20,14 @@ export const disturbs = ({ kept, signs }: Holder): boolean => [kept.head, ...sig
 export const hasCause = ({ signs }: Holder): boolean => signs.some((sign) => sign.isPresent && isCause(sign))
 export const isAbout = ({ kept, signs }: Holder, nodeIds: readonly string[]): boolean =>
   [kept.head, ...signs.filter(isCause)].some((each) => each.nodeIds.some((id) => nodeIds.includes(id)))
+
+const isLeaderless = ({ kept }: Holder): boolean => kept.cost.leaderlessSinceMs !== null
+
+/** A member that was away has come back: what fails on it now is another disturbance. */
+function isBeyond({ kept: { head, wellSinceMs, faultIds }, signs }: Holder, sign: Sign): boolean {
+  if (head.family !== 'member' || sign.faultId !== undefined || signs.some(({ isPresent, family }) => isPresent && family === 'member')) return false
+  return sign.family === 'member' ? wellSinceMs !== null && (sign.cause !== head.cause || faultIds.length > 0) : sign.isSure
+}
 
 /** True if a cause is the same disturbance as the incident. */
 function sharesCause(holder: Holder, sign: Sign): boolean {
@@ -33,11 +41,12 @@ function sharesCause(holder: Holder, sign: Sign): boolean {
   if ((head.family === 'member' || head.family === 'lie') && isSameMember && OF_A_MEMBER.includes(sign.family)) return true
   if (sign.family === 'planned') return false
   // The effect was noticed first.
-  if (head.family === 'effect') return DISTURBING.includes(sign.family) && sign.sinceMs - struckAtMs <= INCIDENT_LIMITS.aftermathMs && (isSameMember || (isDraft && head.nodeIds.length === 0))
+  if (head.family === 'effect') return DISTURBING.includes(sign.family) && sign.sinceMs - struckAtMs <= INCIDENT_LIMITS.aftermathMs && (isSameMember || isLeaderless(holder) || (isDraft && head.nodeIds.length === 0))
   // The others miss a member that hangs before the console does.
   if (head.family === 'network' && sign.family === 'member') return isSameMember && isTogether && faultIds.length === 0
   if (head.family !== sign.family) return isSameMember && head.cause === 'disk-full' && sign.cause === 'ended'
   if (sign.family === 'other') return head.cause === sign.cause && isTogether
+  if (sign.cause === 'partition' && faultIds.length === 0 && sign.sinceMs - struckAtMs > INCIDENT_LIMITS.aftermathMs) return false
   return SHARED.includes(sign.family) || isSameMember || (isTogether && faultIds.length === 0)
 }
 
@@ -47,17 +56,35 @@ function explains(holder: Holder, { nodeIds, sinceMs, cause }: Sign): boolean {
   if (sinceMs < holder.kept.sinceMs - INCIDENT_LIMITS.togetherMs) return false
   if (!disturbs(holder)) return head.family === 'disk' && isAbout(holder, nodeIds)
   if (nodeIds.length === 0 || isAbout(holder, nodeIds) || head.cause === cause) return true
-  return head.family !== 'planned' && !holder.kept.isDraft && (sinceMs - struckAtMs <= INCIDENT_LIMITS.aftermathMs || !hasCause(holder))
+  return head.family !== 'planned' && (!holder.kept.isDraft || head.cause === 'partition') && (sinceMs - struckAtMs <= INCIDENT_LIMITS.aftermathMs || !hasCause(holder))
+}
+
+const knows = ({ kept }: Holder, { key }: Sign): boolean => kept.keys.includes(key)
+
+/** A link continues its last incident. Anything else does so from its third failure on: twice may be chance. */
+function repeated(holders: readonly Holder[], sign: Sign): Holder | undefined {
+  const ended = holders.filter((each) => each.kept.untilMs !== null && knows(each, sign) && each.kept.head.family === sign.family && each.kept.faultIds.length > 0 === (sign.faultId !== undefined))
+  if (sign.family === 'network') return ended.at(-1)
+  const alike = ended.filter(({ kept }) => sign.faultId === undefined && kept.head.cause === sign.cause)
+  return alike.reduce((sum, { kept }) => sum + kept.times, 1) >= INCIDENT_LIMITS.flapsSure ? alike.at(-1) : undefined
+}
+
+/** The newest cause that lasts gets an effect. A time without writes stays with the cause that began it. */
+function holderOfEffect(open: readonly Holder[], sign: Sign): Holder | undefined {
+  const fitting = open.filter((each) => knows(each, sign) || explains(each, sign))
+  const isCredible = ({ kept }: Holder): boolean => !kept.isDraft || kept.head.family === 'planned' || Math.abs(kept.sinceMs - sign.sinceMs) <= INCIDENT_LIMITS.togetherMs
+  return fitting.findLast((each) => isLeaderless(each) || (hasCause(each) && isCredible(each)) || (!sign.alert && knows(each, sign)))
+    ?? fitting.findLast(({ kept }) => !kept.isDraft) ?? fitting.at(-1)
 }
 
 /** `holders` are oldest first. Returns undefined if the sign is a disturbance of its own. */
 export function holderOf(holders: readonly Holder[], sign: Sign): Holder | undefined {
-  const knows = ({ kept }: Holder): boolean => kept.keys.includes(sign.key)
   const open = holders.filter(({ kept }) => kept.untilMs === null)
-  if (!sign.isPresent) return open.findLast(knows)
-  const fitting = open.filter((each) => knows(each) || (isCause(sign) ? sharesCause(each, sign) : explains(each, sign)))
+  if (!sign.isPresent) return open.findLast((each) => knows(each, sign))
+  if (!isCause(sign)) return holderOfEffect(open, sign)
+  const fitting = open.filter((each) => !isBeyond(each, sign) && (knows(each, sign) || sharesCause(each, sign)))
   // An incident whose cause is over hands on what a lasting cause explains as well.
-  const lasting = fitting.filter((each) => hasCause(each) && (isCause(sign) || !each.kept.isDraft || each.kept.head.family === 'planned'))
-  const best = [lasting, fitting.filter(({ kept }) => !kept.isDraft), fitting].find((each) => each.length > 0) ?? []
-  return best.findLast(knows) ?? best.at(-1) ?? (sign.family === 'network' ? holders.findLast(knows) : undefined)
+  const own = fitting.filter((each) => hasCause(each) || (knows(each, sign) && each.kept.head.cause === sign.cause && each.kept.wellSinceMs === null && !each.kept.isDraft))
+  const best = own.length > 0 ? own : fitting
+  return best.findLast((each) => knows(each, sign)) ?? best.findLast(({ kept }) => !kept.isDraft) ?? best.at(-1) ?? repeated(holders, sign)
 }

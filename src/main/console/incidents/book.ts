@@ -8,11 +8,11 @@ import type { IncidentPartKind } from '../../../contract/incidents'
 import type { LoadSample } from '../../../contract/load'
 import { isUnderWay } from '../../../contract/operations'
 import type { ClusterEvent } from '../../../core/observe'
-import { disturbs, hasCause, holderOf, isAbout, type Holder } from './belonging'
+import { disturbs, hasCause, holderOf, isAbout, SHARED, type Holder } from './belonging'
 import { addPart, draftOf, note, words, type Case } from './case'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { outcomeOf, Reigns } from './reigns'
-import { headOf, isCause, rankOf, signsOf, startingIn, widened, type Scene, type Sign } from './signs'
+import { headOf, isCause, PARTITION, rankOf, signsOf, startingIn, widened, type Scene, type Sign } from './signs'
 
 const PART_OF: Partial<Record<ClusterEvent['kind'], IncidentPartKind>> = { 'node-down': 'member', 'node-up': 'member', 'leader-elected': 'election', 'link-down': 'link', 'link-up': 'link' }
 
@@ -24,7 +24,7 @@ const isBeingChanged = ({ lab, derivation }: Scene): boolean => lab !== null && 
   || lab.faults.some(({ fault, sinceMs }) => fault.kind === 'stopped' && derivation.atMs - sinceMs < LIMITS.togetherMs))
 
 export class Book {
-  /** Oldest first: drafts, open incidents, those that ended in the last step, and links that may fail again. */
+  /** Oldest first: drafts, open incidents, and those that ended so lately that their cause may come again. */
   holders: Holder[]
   private readonly clusterId: string
   private readonly reigns = new Reigns()
@@ -32,7 +32,8 @@ export class Book {
   private isResumed: boolean
   private settledAtMs = 0
   private plannedAtMs: number | null = null
-  private needySinceMs: number | null = null
+  /** How the cluster needs somebody, and since when; null if it does not. */
+  private needy: { readonly isAtEdge: boolean; readonly sinceMs: number } | null = null
   private drafts = 0
 
   /** `open` are the incidents that an earlier console left, which watched until `seenUntilMs`. */
@@ -65,7 +66,7 @@ export class Book {
     const previousMs = this.watchedUntil(atMs)
     const isPlanned = this.isPlanned(scene)
     this.holders = this.holders.flatMap(({ kept }) =>
-      (kept.untilMs === null || (kept.head.family === 'network' && atMs - kept.untilMs < LIMITS.flapMs && !(kept.isDraft && isPlanned)) ? [{ kept, signs: [] }] : []))
+      (kept.untilMs === null || (atMs - kept.untilMs < LIMITS.flapMs && (!kept.isDraft || (kept.head.family === 'network' && !isPlanned))) ? [{ kept, signs: [] }] : []))
     if (isStopped(scene)) this.reigns.forget()
     else {
       // What follows from a planned change is expected. A member that fails meanwhile is not.
@@ -89,7 +90,7 @@ export class Book {
     if (lastStepMs === null || (!isResumed && Math.abs(atMs - lastStepMs) <= LIMITS.gapMs)) return lastStepMs
     const forMs = Math.max(0, atMs - lastStepMs)
     this.reigns.forget()
-    this.needySinceMs = null
+    this.needy = null
     this.settledAtMs = atMs + LIMITS.settleMs
     for (const { kept } of this.open()) {
       endVacancy(kept, lastStepMs)
@@ -118,7 +119,7 @@ export class Book {
     if (alert?.phase === 'firing' && note(kept.alertIds, alert.id)) addPart(kept, { atMs: alert.firedAtMs ?? sinceMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id })
     if (!sign.isPresent || kept.head.family === 'planned') return holder
     if (rankOf(sign) < kept.head.rank) kept.head = headOf(sign)
-    else if (sign.cause === kept.head.cause && rankOf(sign) === kept.head.rank) kept.head = widened(scene, kept.head, sign.nodeIds)
+    else if (rankOf(sign) === kept.head.rank && (sign.cause === kept.head.cause || sign.family === 'member')) kept.head = widened(scene, kept.head, sign)
     return holder
   }
 
@@ -139,9 +140,9 @@ export class Book {
     const holder = this.place(sign, scene)
     if (holder === undefined) return this.reigns.forget()
     const { kept } = holder
-    for (const other of this.holders) if (other !== holder) other.kept.cost.leaderlessSinceMs = null
+    for (const other of this.holders) other.kept.cost.leaderlessSinceMs = null
     // Of a fault of the Lab the very moment is known.
-    const isStruck = kept.outcome === null && kept.faultIds.length > 0 && isAbout(holder, [vacancy.from.leaderId]) && vacancy.sinceMs - kept.struckAtMs <= LIMITS.aftermathMs
+    const isStruck = kept.outcome === null && kept.faultIds.length > 0 && isAbout(holder, [vacancy.from?.leaderId ?? '']) && vacancy.sinceMs - kept.struckAtMs <= LIMITS.aftermathMs
     const sinceMs = isStruck ? Math.min(kept.struckAtMs, vacancy.sinceMs) : vacancy.missedSinceMs
     if (vacancy.filled === null) return void (kept.cost.leaderlessSinceMs = sinceMs)
     if (note(kept.keys, `${sign.key}:filled`)) {
@@ -166,19 +167,17 @@ export class Book {
   /** Makes an incident of a draft, or ends either. */
   private weigh(holder: Holder, scene: Scene, previousMs: number | null): void {
     const { kept, signs } = holder
-    const { atMs, state, topology } = scene.derivation
+    const { atMs } = scene.derivation
     const isSettled = atMs >= this.settledAtMs
     const isStruck = signs.some((sign) => sign.isPresent && sign.family === kept.head.family && isCause(sign) && (kept.faultIds.length === 0 || sign.faultId !== undefined))
-    if (isStruck && kept.head.family === 'network' && isSettled && previousMs !== null && kept.causeAtMs < previousMs && kept.sinceMs < kept.causeAtMs) {
+    if (isStruck && isSettled && previousMs !== null && kept.causeAtMs < previousMs && kept.sinceMs < kept.causeAtMs && (kept.wellSinceMs !== null || kept.faultIds.length > 0)) {
       kept.times += 1
       kept.pauseMs = Math.max(kept.pauseMs, atMs - kept.causeAtMs)
     }
     if (isStruck) kept.causeAtMs = Math.max(atMs, kept.sinceMs + 1)
-    const isSure = signs.some((sign) => sign.isSure && (sign.isPresent || !sign.alert)) || kept.times >= LIMITS.flapsSure
-    if (isSure && kept.head.family !== 'planned') kept.isDraft = false
-    // Silence is no recovery.
-    const isBlind = !isStopped(scene) && (state === 'unknown' || topology.nodes.some(({ id, stale }) => stale && kept.head.nodeIds.includes(id)))
-    if (signs.some(({ isPresent }) => isPresent) || (isBlind && !kept.isDraft)) return void (kept.wellSinceMs = null)
+    if (kept.isDraft && kept.head.family !== 'planned') kept.isDraft = kept.times < LIMITS.flapsSure && !signs.some((sign) => sign.isSure && (sign.isPresent || !sign.alert))
+    keepTrue(holder)
+    if (signs.some(({ isPresent }) => isPresent) || (!kept.isDraft && isHidden(kept, scene))) return void (kept.wellSinceMs = null)
     if (kept.wellSinceMs === null) kept.isCutShort = isStopped(scene)
     kept.wellSinceMs ??= atMs
     const calmMs = Math.min(LIMITS.flapMs, LIMITS.calmMs + 2 * kept.pauseMs)
@@ -188,19 +187,42 @@ export class Book {
     kept.untilMs = Math.max(kept.sinceMs, kept.wellSinceMs)
   }
 
-  /** Of several disturbances the newest is the one that took the cluster to the edge. */
+  /** Of several disturbances the newest is the one that took the cluster to the edge, or over it. */
   private judgeNeed({ derivation: { atMs, need, margin } }: Scene): void {
     const open = this.open().filter(({ kept }) => !kept.isDraft)
     for (const { kept, signs } of open) kept.needsYou ||= signs.some(({ alert, isPresent }) => isPresent && alert?.phase === 'firing' && alert.severity === 'critical')
-    this.needySinceMs = need === 'needs-you' && (margin.canLose ?? 0) <= 0 ? (this.needySinceMs ?? atMs) : null
-    if (this.needySinceMs === null || atMs - this.needySinceMs < LIMITS.needMs) return
+    const isAtEdge = margin.canLose === 0
+    if (need !== 'needs-you' || (margin.canLose ?? 0) > 0) this.needy = null
+    else if (this.needy?.isAtEdge !== isAtEdge) this.needy = { isAtEdge, sinceMs: atMs }
+    if (this.needy === null || atMs - this.needy.sinceMs < LIMITS.needMs) return
     const lasting = open.filter((each) => disturbs(each) && each.kept.wellSinceMs === null)
     const newest = lasting.findLast(hasCause) ?? lasting.at(-1)
-    if (newest !== undefined && !lasting.some(({ kept }) => kept.needsYou)) newest.kept.needsYou = true
+    if (newest !== undefined && (!isAtEdge || !lasting.some(({ kept }) => kept.needsYou))) newest.kept.needsYou = true
   }
 }
 
 function endVacancy({ cost }: Case, atMs: number): void {
   cost.leaderlessMs += Math.max(0, Math.round(atMs - (cost.leaderlessSinceMs ?? atMs)))
   cost.leaderlessSinceMs = null
+}
+
+/** Silence is no recovery: a member that does not answer, or a partition, hides whether the cause is over. */
+function isHidden({ head, faultIds }: Case, scene: Scene): boolean {
+  const { state, topology, issues } = scene.derivation
+  if (isStopped(scene)) return false
+  const members = topology.nodes.filter(({ id }) => head.nodeIds.includes(id))
+  if (state === 'unknown' || members.some(({ stale }) => stale)) return true
+  if (faultIds.length > 0 || !['network', 'disk', 'clock'].includes(head.family)) return false
+  return members.some(({ reachability }) => reachability !== 'ok') || (head.family === 'network' && issues.some(({ key }) => key.startsWith(PARTITION)))
+}
+
+/** A card that is open for long speaks of what is wrong now: the certificate that is left, the proof that outlasts a lie. */
+function keepTrue({ kept, signs }: Holder): void {
+  const { head } = kept
+  const present = signs.filter(({ isPresent, isSure, family }) => isPresent && isSure && family === head.family)
+  const worst = present.find(({ alert, faultId }) => faultId !== undefined || alert?.severity === 'critical') ?? present[0]
+  if (worst === undefined) return
+  if (head.family === 'lie') head.advice = worst.advice
+  const isSame = worst.sentence.key === head.sentence.key && worst.sentence.parameters['name'] === head.sentence.parameters['name']
+  if (SHARED.includes(head.family) && worst.cause === head.cause && !isSame) head.sentence = worst.sentence
 }

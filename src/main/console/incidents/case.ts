@@ -28,7 +28,7 @@ export const caseSchema = v.object({
   struckAtMs: number, causeAtMs: number,
   /** Null while anything of it shows. */
   wellSinceMs: v.nullable(number),
-  /** How often its link has failed, and the longest pause between two times. */
+  /** How often its cause has come, and the longest pause between two times. */
   times: number, pauseMs: number,
   outcome: v.nullable(sentence),
   cost: v.object({
@@ -41,6 +41,8 @@ export const caseSchema = v.object({
   parts: v.array(v.object({ atMs: number, kind: v.picklist(INCIDENT_PART_KINDS), sentence, alertId: v.exactOptional(v.string()) })),
   counts: v.object(v.entriesFromList(INCIDENT_PART_KINDS, number)),
   needsYou: v.boolean(), isSilenced: v.boolean(), isNotified: v.boolean(),
+  /** Its last notification said that writes go on. */
+  hasReassured: v.boolean(),
 })
 export type Case = v.InferOutput<typeof caseSchema>
 export type Head = Case['head']
@@ -50,7 +52,7 @@ export const words = (key: ConsoleSentenceKey, parameters: Sentence['parameters'
 export const draftOf = (id: string, clusterId: string, sinceMs: number, head: Head): Case => ({
   id, clusterId, sinceMs, untilMs: null, isDraft: true, head, keys: [], alertIds: [], faultIds: [], struckAtMs: sinceMs, causeAtMs: sinceMs, wellSinceMs: null,
   times: 1, pauseMs: 0, outcome: null, cost: { leaderlessMs: 0, leaderlessSinceMs: null, requests: null }, unseenMs: 0, isCutShort: false,
-  parts: [], counts: { fault: 0, member: 0, election: 0, link: 0, alert: 0, unseen: 0 }, needsYou: false, isSilenced: false, isNotified: false,
+  parts: [], counts: { fault: 0, member: 0, election: 0, link: 0, alert: 0, unseen: 0 }, needsYou: false, isSilenced: false, isNotified: false, hasReassured: false,
 })
 
 /** Returns false if the list has the item already. The oldest item makes room. */
@@ -76,7 +78,8 @@ export function cardOf(kept: Case): Incident {
   const { id, clusterId, sinceMs, untilMs, head, faultIds, alertIds, cost, parts, counts, isSilenced, times, unseenMs } = structuredClone(kept)
   const what = [
     head.sentence,
-    times > 1 ? words('incident.flaps', { count: times }) : null,
+    times > 1 ? words(head.family === 'network' ? 'incident.flaps' : 'incident.repeats', { count: times }) : null,
+    cost.leaderlessSinceMs === null && cost.leaderlessMs >= INCIDENT_LIMITS.needMs ? words('incident.outage') : null,
     cost.leaderlessSinceMs === null ? kept.outcome : words('incident.leaderless'),
     costInWords(cost),
     unseenMs > 0 ? words('incident.unseen', { forMs: unseenMs }) : null,

@@ -100,12 +100,15 @@ export class Incidents {
     const { kept, signs } = holder
     const { clusterId, sinceMs, untilMs, head } = kept
     if (signs.length > 0) kept.isSilenced = this.isSilenced(holder, derivation.atMs)
-    const rings = untilMs === null && kept.needsYou && !kept.isNotified && !kept.isSilenced
+    // Who was told that writes go on has to hear that they no longer do.
+    const hasWorsened = kept.hasReassured && derivation.atMs - (kept.cost.leaderlessSinceMs ?? Infinity) >= INCIDENT_LIMITS.aftermathMs
+    const rings = untilMs === null && kept.needsYou && (!kept.isNotified || hasWorsened) && !kept.isSilenced
       && signs.some(({ alert, isPresent }) => isPresent && alert?.phase === 'firing' && this.ports.notifies(clusterId, alert.code))
     const isOver = untilMs !== null && kept.isNotified
     if (rings || isOver) kept.isNotified = rings
+    if (rings) kept.hasReassured = !hasWorsened && derivation.state !== 'no-quorum'
     const incident = cardOf(kept)
-    const text = JSON.stringify([incident, kept.isNotified, kept.keys.length])
+    const text = JSON.stringify([incident, kept.isNotified, kept.hasReassured, kept.keys.length])
     if (text === this.told.get(kept)) return
     this.told.set(kept, text)
     this.ports.store?.save(kept)

@@ -12,7 +12,8 @@ interface Reign {
 
 /** From the end of one reign to the beginning of the next. */
 export interface Vacancy {
-  readonly from: Reign
+  /** Null if the console did not see it end. */
+  readonly from: Reign | null
   readonly sinceMs: number
   /** When the other members last heard the old leader: one that hangs or is cut off is of no use long before they give it up. */
   readonly missedSinceMs: number
@@ -27,13 +28,13 @@ function reignIn({ derivation: { leader, fence } }: Scene): Reign | null {
   return 'value' in fence ? { leaderId: leader.value, fenceKey: `fence.${fence.value.kind}`, fence: fence.value.label ?? String(fence.value.value) } : { leaderId: leader.value, fenceKey: 'fence.unknown', fence: '' }
 }
 
-function lastHeard({ moment, derivation: { atMs } }: Scene, nodeId: string): number {
+function lastHeard({ moment, derivation: { atMs } }: Scene, nodeId: string | undefined): number {
   const heard = moment.observations.flatMap((said) => said.links.flatMap(({ peerId, silentForMs }) => (peerId === nodeId && typeof silentForMs === 'number' ? [said.atMs - silentForMs] : [])))
   const agoMs = atMs - Math.max(...heard)
   return agoMs > INCIDENT_LIMITS.missedAfterMs && agoMs < INCIDENT_LIMITS.aftermathMs ? atMs - agoMs : atMs
 }
 
-const isSame = (one: Reign, other: Reign): boolean => one.leaderId === other.leaderId && one.fence === other.fence
+const isSame = (one: Reign | null, other: Reign): boolean => one?.leaderId === other.leaderId && one.fence === other.fence
 
 export class Reigns {
   vacancy: Vacancy | null = null
@@ -51,15 +52,17 @@ export class Reigns {
     if (groups.length > 0) return null
     const [before, now] = [this.last, reignIn(scene)]
     this.last = now ?? before
-    const hasEnded = before !== null && (now === null ? state === 'no-quorum' : !isSame(before, now))
-    if (hasEnded && this.vacancy?.filled !== null) this.vacancy = { from: before, sinceMs: atMs, missedSinceMs: lastHeard(scene, before.leaderId), filled: null, isPlanned }
+    const hasEnded = now === null ? state === 'no-quorum' : before !== null && !isSame(before, now)
+    if (hasEnded && this.vacancy?.filled !== null) this.vacancy = { from: before, sinceMs: atMs, missedSinceMs: lastHeard(scene, before?.leaderId), filled: null, isPlanned }
     const { vacancy } = this
     if (vacancy === null) return null
     if (now !== null) vacancy.filled ??= { by: now, atMs }
     const { from, sinceMs, filled } = vacancy
+    const common = { key: `vacancy:${sinceMs}`, family: 'effect', sinceMs, isPresent: true } as const
+    if (from === null) return { ...common, cause: 'no-leader', nodeIds: [], isSure: false, sentence: words('incident.found-leaderless'), likelyCause: 'cause.election-not-won', advice: 'advice.check-links' }
     vacancy.isPlanned ||= isPlanned || (filled !== null && filled.by.leaderId !== from.leaderId && filled.by.leaderId === scene.lab?.options.prefer?.[0])
     return {
-      key: `vacancy:${sinceMs}`, family: 'effect', cause: 'stepped-down', sinceMs, isPresent: true, nodeIds: isShortOfVoters(scene) ? [] : [from.leaderId],
+      ...common, cause: 'stepped-down', nodeIds: isShortOfVoters(scene) ? [] : [from.leaderId],
       isSure: !vacancy.isPlanned && atMs - sinceMs >= INCIDENT_LIMITS.causeWaitMs && (filled === null || !isSame(from, filled.by)),
       sentence: words('incident.stepped-down', { name: nameIn(scene, from.leaderId) }), likelyCause: 'cause.stepped-down', advice: 'advice.watch-leader',
     }
@@ -69,8 +72,8 @@ export class Reigns {
 const isShortOfVoters = ({ derivation: { margin } }: Scene): boolean => margin.answering < margin.needed
 
 /** `afterMs` is 0 if the console saw no time without a leader. */
-export function outcomeOf(scene: Scene, from: Reign, by: Reign, afterMs: number): Sentence {
+export function outcomeOf(scene: Scene, from: Reign | null, by: Reign, afterMs: number): Sentence {
   const parameters = { leader: nameIn(scene, by.leaderId), fenceKey: by.fenceKey, fence: by.fence, afterMs }
-  const how = by.leaderId === from.leaderId ? 'led-again' : 'took-over'
-  return words(afterMs > 0 ? `incident.${how}.after` : `incident.${how}`, parameters)
+  const how = by.leaderId === from?.leaderId ? 'led-again' : 'took-over'
+  return words(from !== null && afterMs > 0 ? `incident.${how}.after` : `incident.${how}`, parameters)
 }

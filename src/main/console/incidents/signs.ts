@@ -35,6 +35,8 @@ const FAMILY_OF: Readonly<Record<string, Family>> = {
   'no-leader': 'effect', 'quorum-lost': 'effect', 'quorum-at-risk': 'effect', 'low-availability': 'effect', 'members-disagree': 'effect',
   'replication-lag': 'effect', 'high-latency': 'effect',
 }
+/** What the key of that issue begins with. */
+export const PARTITION = 'link-failed:partition'
 const NO_SPACE = /^(no-?space|disk-nearly-full)$/i
 
 export const isCause = ({ family }: Pick<Sign, 'family'>): boolean => family !== 'effect'
@@ -95,8 +97,8 @@ function alertSign(scene: Scene, alert: AlertState): Sign {
   const onHost = code.startsWith('host-') ? scene.moment.expected.filter(({ host }) => host === sentence.parameters['name']).map(({ id }) => id) : null
   const isFull = (code === 'engine-alarm' && NO_SPACE.test(String(sentence.parameters['alarm']))) || (code === 'quota' && issue?.severity === 'critical')
   const sign: Sign = {
-    key, alert, sentence, sinceMs, advice, likelyCause: alert.cause, family: isFull ? 'space' : (FAMILY_OF[code] ?? 'other'),
-    cause: isFull ? 'disk-full' : key.startsWith('link-failed:partition') ? 'partition' : code,
+    key, alert, sentence: issue?.sentence ?? sentence, sinceMs, advice, likelyCause: alert.cause, family: isFull ? 'space' : (FAMILY_OF[code] ?? 'other'),
+    cause: isFull ? 'disk-full' : key.startsWith(PARTITION) ? 'partition' : code,
     nodeIds: [...(onHost ?? issue?.nodeIds ?? [nodeId, peerId].filter((id) => id !== null))], isSure: alert.phase === 'firing', isPresent: issue !== undefined,
   }
   return code === 'node-failed' && nodeId !== null ? memberSign(scene, sign, nodeId) : sign
@@ -122,8 +124,8 @@ export function headOf(sign: Sign): Head {
   return { rank: rankOf(sign), family, cause, nodeIds, sentence, likelyCause, advice }
 }
 
-/** The head with further members that fail the same way. Members that make up a host or a zone are named by it. */
-export function widened(scene: Scene, head: Head, more: readonly string[]): Head {
+/** The head with further members that fail with the first. Members that make up a host or a zone are named by it. */
+export function widened(scene: Scene, head: Head, { nodeIds: more, cause }: Sign): Head {
   const nodeIds = [...new Set([...head.nodeIds, ...more])].sort()
   if (nodeIds.length === head.nodeIds.length) return head
   if (!head.sentence.key.startsWith('incident.') || !('names' in head.sentence.parameters)) return { ...head, nodeIds }
@@ -133,6 +135,7 @@ export function widened(scene: Scene, head: Head, more: readonly string[]): Head
     return name !== undefined && expected.every((member) => (member[kind] === name) === nodeIds.includes(member.id)) ? [name] : []
   })[0]
   const parameters = { ...head.sentence.parameters, ...named(scene, nodeIds) }
+  if (cause !== head.cause) return { ...head, nodeIds, sentence: words('incident.gone', parameters), advice: 'advice.check-shared' }
   if (head.cause !== 'silent') return { ...head, nodeIds, sentence: { key: head.sentence.key, parameters } }
   return { ...head, nodeIds, sentence: place === undefined ? words('incident.silent', parameters) : words('incident.silent-place', { ...parameters, place }), advice: 'advice.check-shared' }
 }
