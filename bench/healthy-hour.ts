@@ -9,7 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { brotliCompressSync } from 'node:zlib'
 import { LOAD_DEFAULTS } from '../src/contract/load'
 import { MEMORY_ONLY } from '../src/contract/ports'
-import { diff, toJson, type Result } from '../src/core/base'
+import { diff, fromJson, toJson, type Result } from '../src/core/base'
 import type { NodeObservation } from '../src/core/observation'
 import { childProcesses } from '../src/main/console/hosts'
 import { createConsole } from '../src/main/console/service'
@@ -18,6 +18,17 @@ import { clientOver } from '../src/wire/client'
 
 const [START_MS, HOUR_MS, LOOK_EVERY_MS] = [20_000, 3_600_000, 200]
 const FILE = 'test/scenarios/incidents/healthy-hour.ndjson.br'
+
+/** No rule reads these, and they would be most of the file. */
+const LEFT_OUT = /^(extras|bytes|inUseBytes|bytesPerSecond|messagesPerSecond|memory-bytes|proposals-pending|\w+-p\d+-ms)$/
+/** Rounded up to a power of two, so that each is at least as bad as it was. */
+const ROUNDED = /^(rttMs|silentForMs|flush-sustained-ms)$/
+
+function thinned(key: string, value: unknown): unknown {
+  if (LEFT_OUT.test(key)) return key === 'extras' || key === 'messagesPerSecond' ? {} : { unknown: 'not-measured' }
+  if (typeof value !== 'number') return value
+  return ROUNDED.test(key) ? 2 ** Math.ceil(Math.log2(Math.max(value, key === 'silentForMs' ? 256 : 16))) : Math.round(value)
+}
 
 function value<Value>(result: Result<Value>): Value {
   if (!result.ok) throw new Error(result.error.message)
@@ -42,10 +53,10 @@ const latest = new Map<string, NodeObservation>()
 /** A member, and what it says differently from last time. */
 const lines: string[] = []
 while (Date.now() - fromMs < HOUR_MS + 1_000) {
-  for (const said of value(await client.call('clusters.view', { clusterId })).moment.observations) {
+  for (const whole of value(await client.call('clusters.view', { clusterId })).moment.observations) {
+    const said = fromJson(JSON.stringify(JSON.parse(toJson(whole), thinned))) as NodeObservation
     const patch = diff(latest.get(said.nodeId) ?? null, said)
-    // Further decimals would be most of the file.
-    if (patch !== undefined) lines.push(toJson([said.nodeId, patch]).replaceAll(/(\d\.\d)\d+(?=[\],}])/g, '$1'))
+    if (patch !== undefined) lines.push(toJson([said.nodeId, patch]))
     latest.set(said.nodeId, said)
   }
   await pause(LOOK_EVERY_MS)
