@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os'
 import path from 'node:path'
 import { defineConfig } from '@playwright/test'
 import type { Options } from './test/e2e/support'
@@ -9,8 +10,8 @@ const IN_WINDOW = /\/(hosts|life|night|security|sandbox|sandbox-protocols)\.spec
 export default defineConfig<Options>({
   testDir: 'test/e2e',
   outputDir: path.join(output, 'tests'),
-  // One window and one browser at a time: each has real clusters behind it, which share two cores.
-  workers: 2,
+  // Members in Electron share its part of the processor with the page. Beside a second story on two cores, the page starves.
+  workers: availableParallelism() > 2 ? 2 : 1,
   fullyParallel: false,
   timeout: 90_000,
   expect: { timeout: 15_000 },

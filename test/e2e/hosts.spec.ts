@@ -98,6 +98,7 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await expect(page.getByRole('slider', { name: 'In use' })).toHaveAttribute('aria-valuetext', /Memory\D+\d+ %/)
   await inBothThemes(page, `hosts-history-${transport}`)
   await page.goBack()
+  await goToLab(page, 'Options')
 
   await removeCluster(page)
 })
