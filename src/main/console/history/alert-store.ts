@@ -40,8 +40,8 @@ export class AlertStore {
     return alertsFrom(
       this.db
         .prepare(
-          `SELECT state FROM alert WHERE resolved_at_ms >= ? AND (? IS NULL OR cluster_id = ?) AND json_extract(state, '$.firedAtMs') IS NOT NULL
-           ORDER BY resolved_at_ms DESC LIMIT ?`,
+          `SELECT state FROM alert WHERE resolved_at_ms >= ? AND (? IS NULL OR cluster_id = ?)
+           AND iif(json_valid(state), json_extract(state, '$.firedAtMs'), NULL) IS NOT NULL ORDER BY resolved_at_ms DESC LIMIT ?`,
         )
         .pluck()
         .all(sinceMs, clusterId, clusterId, limit),

@@ -1,4 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs'
+import Database from 'better-sqlite3'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { seededRandom, type Random } from '../../../core/base'
 import { ALL_EVENTS, observed, scratch, START, type Scratch } from './recorded.fixture'
@@ -71,4 +72,12 @@ describe('a damaged file', () => {
     }
     expect(replaced).toBeGreaterThan(RUNS / 4)
   })
+})
+
+test('a damaged alert costs neither the others nor the file', () => {
+  place.open().close()
+  const sound = { id: 'b', phase: 'resolved', clusterId: 'c1', issueKey: 'b', firedAtMs: 1 }
+  new Database(place.file).exec(`INSERT INTO alert VALUES ('a', 'c1', 1, 2, '{'), ('b', 'c1', 1, 2, '${JSON.stringify(sound)}')`).close()
+  const history = place.open()
+  expect([history.alerts.resolved(null, 0, 10), history.status().notices]).toEqual([[sound], []])
 })

@@ -18,8 +18,8 @@ export function troubleOf(error: unknown): DiskTrouble | null {
   const code = 'code' in error && typeof error.code === 'string' ? error.code : ''
   if (code === 'SQLITE_FULL' || code === 'ENOSPC' || code === 'EDQUOT') return 'full'
   if (code.startsWith('SQLITE_CORRUPT') || code === 'SQLITE_NOTADB' || code === 'SQLITE_FORMAT' || code === 'SQLITE_MISMATCH') return 'corrupt'
-  // A table or column that is gone from a file of ours has been damaged away.
-  if (code === 'SQLITE_ERROR' && /no such (table|column|index)|malformed|has no column/.test(error.message)) return 'corrupt'
+  // A table or column that is gone from a file of ours has been damaged away. Malformed JSON is the damage of one row.
+  if (code === 'SQLITE_ERROR' && /no such (table|column|index)|malformed(?! JSON)|has no column/.test(error.message)) return 'corrupt'
   if (/^(SQLITE_(IOERR|READONLY|CANTOPEN|BUSY|LOCKED|PERM|AUTH|PROTOCOL|NOLFS)|EACCES|EPERM|EROFS|ENOTDIR|ENOENT|EISDIR|EIO|EMFILE|ENFILE)/.test(code)) return 'unwritable'
   return error instanceof TypeError && error.message.includes('directory does not exist') ? 'unwritable' : null
 }
