@@ -40,6 +40,18 @@ describe('a leader dies', () => {
   })
 })
 
+test('a follower that wakes up and names the old leader tells of no election', () => {
+  const alone = [silent('n1'), answered('n2', { leader: null }), silent('n3', 'ended')]
+  expect(told(at(0, calm), at(100, alone), at(200, alone), at(300, alone.with(0, answered('n1')))).join()).not.toContain('elected')
+})
+
+test.each([
+  ['another member', [answered('n1', { leader: null }), silent('n2', 'refused'), silent('n3', 'refused')]],
+  ['the next leader', [silent('n1'), silent('n2'), answered('n3', { leader: null })]],
+])('the election after an outage has its time if %s answered all along', (_name, outage) => {
+  expect(say(last(at(0, calm), at(60_000, outage), at(60_500, elected)).sentence)).toContain(`n3 leads since ${timeInWords(NOW + 60_500)}`)
+})
+
 describe('cuts', () => {
   const cut = (isCut: (one: string, other: string) => boolean, forMs: number, words: (id: string) => Told = () => ({})) =>
     last(at(0, five((id) => ({ ...words(id), links: FIVE.filter((other) => other !== id).map((other) => link(other, true, isCut(id, other) ? forMs : 5)) }))))
@@ -49,8 +61,20 @@ describe('cuts', () => {
   test('a partition is one issue, and nothing else is blamed while it shows', () => {
     expect(cut(across, 2_000, adrift).issues).toEqual([])
     const { issues, sentence } = cut(across, 4_000, adrift)
-    expect(issues.map((each) => [each.key, each.nodeIds, say(each.sentence)])).toEqual([['link-failed:partition:n4,n5', ['n4', 'n5'], 'n4, n5 are cut off from n1, n2, n3.']])
+    expect(issues.map((each) => [each.key, each.nodeIds, say(each.sentence)])).toEqual([['link-failed:partition', ['n4', 'n5'], 'n4, n5 are cut off from n1, n2, n3.']])
     expect(say(sentence)).toContain('n4, n5 are cut off from the others; losing one more stops writes.')
+  })
+
+  test('a member that dies in a partition does not hide it', () => {
+    const split = five((id) => ({ ...(id > 'n2' && { leader: null }), links: FIVE.filter((other) => other !== id).map((other) => link(other, id > 'n2' === other > 'n2')) }))
+    const { issues, sentence } = last(at(0, split.with(4, silent('n5', 'ended'))))
+    expect(issues.map(({ key }) => key)).toContain('link-failed:partition')
+    expect(say(sentence)).toContain('n3, n4 are cut off from n1, n2. n5 is down.')
+  })
+
+  test('a slow link is one issue', () => {
+    const slowTo = (id: string): Told => ({ links: [{ ...link(id, true), rttMs: 900 }] })
+    expect(last(at(0, [answered('n1', slowTo('n3')), leader('n2'), answered('n3', slowTo('n1'))])).issues.map(({ key }) => key)).toEqual(['high-latency:n1<>n3'])
   })
 
   test('a link that is cut both ways blames no direction', () => {
@@ -69,6 +93,7 @@ test('members that fail together are called by their zone', () => {
 test('a full database stops writes although all agree, and is one issue', () => {
   const { sentence, need, issues } = last(at(0, five(() => ({ alarms: ['NOSPACE'] }))))
   expect([say(sentence), need, issues.length]).toEqual(['Writes have stopped. n2 leads (term 7). The database is full (alarm NOSPACE).', 'needs-you', 1])
+  expect(issues.map((each) => [say(each.sentence), each.advice])).toEqual([['The database is full (alarm NOSPACE); writes have stopped.', 'advice.alarm.nospace']])
 })
 
 test('one slow answer changes nothing; slowness that lasts is the third answer', () => {

@@ -3,7 +3,7 @@ import { isUnknown } from '../observation'
 import { accusationsOf } from './accusations'
 import type { Earlier } from './earlier'
 import { stopsWrites } from './issues'
-import { cutOff } from './link-issues'
+import { cutOff, PARTITION } from './link-issues'
 import { lacksMajority } from './margin'
 import { fenceParameters, listed, sentence } from './sentence'
 import { beginningsOf, reignKey, type Beginnings } from './since'
@@ -98,6 +98,10 @@ function troubleOf(findings: Findings): Sentence | null {
   return refill !== undefined && apart.every(({ group }) => group?.refill !== undefined) ? about('trouble.refill', apart, { waitsKey: `refill.${refill}` }) : about('trouble.disagrees', apart)
 }
 
+/** A partition, where the clause speaks of another trouble. */
+const cutBesides = ({ issues }: Findings, trouble: Sentence | null): Sentence[] =>
+  (trouble === null || trouble.key === 'trouble.cut-off' ? [] : issues.filter(({ key }) => key === PARTITION).map((issue) => issue.sentence))
+
 function whatIsWrong(findings: Findings): Sentence[] {
   const { survey, margin: { voters, agreeing, critical } } = findings
   const canLose = findings.margin.canLose ?? 0
@@ -107,6 +111,7 @@ function whatIsWrong(findings: Findings): Sentence[] {
   const isNews = issue !== undefined && (trouble === null || (issue.severity === 'critical' && !TOLD_AS_TROUBLE.includes(issue.code)))
   return [
     ...(isNews ? [issue.sentence] : []),
+    ...cutBesides(findings, trouble),
     trouble === null
       ? sentence(canLose > 0 ? 'margin.whole' : voters === 1 ? 'margin.single' : 'margin.small', { agreeing, voters, canLose })
       : sentence(canLose > 0 ? 'margin.more' : 'margin.none', { ...trouble.parameters, troubleKey: trouble.key, canLose }),
@@ -132,6 +137,7 @@ function withoutQuorum(findings: Findings, { outage }: Beginnings): Sentence {
   return inOrder(
     forMs > 0 ? sentence('writes.stopped-for', { forMs }) : sentence('writes.stopped'),
     sentence(lacksMajority(survey) ? 'leads.too-few' : 'leads.undecided', { answering, voters }),
+    ...cutBesides(findings, trouble),
     ...(trouble === null ? [] : [sentence('margin.lost', { ...trouble.parameters, troubleKey: trouble.key })]),
   )
 }

@@ -7,6 +7,7 @@ import { partsOf } from './groups'
 import { knownData } from './lost-data'
 import { lacksMajority, marginOf, stateOf } from './margin'
 import { fenceParameters, inGroup, lossInWords, sentence } from './sentence'
+import { reignKey } from './since'
 import type { Survey } from './survey'
 import { authoritativeMembers, compareFences, fenceLabel, fenceText, leads, mainGroup, nameOf, surveyOf } from './survey'
 import { DEFAULT_THRESHOLDS } from './thresholds'
@@ -29,7 +30,7 @@ function namedReigns(survey: Survey): Map<string, { leaderId: string; fence: Fen
   for (const { observation } of survey.voices) {
     const group = observation?.reachability === 'ok' ? mainGroup(observation) : null
     if (group === null || isUnknown(group.fence) || typeof group.leaderId !== 'string') continue
-    named.set(`${fenceText(group.fence)} ${group.leaderId}`, { leaderId: group.leaderId, fence: group.fence })
+    named.set(reignKey(group.leaderId, group.fence), { leaderId: group.leaderId, fence: group.fence })
   }
   return named
 }
@@ -44,7 +45,7 @@ function highestFence(survey: Survey): Fence | null {
   return highest
 }
 
-function reignEvents({ before, after }: Pair): Draft[] {
+function reignEvents({ before, after, earlier }: Pair): Draft[] {
   const drafts: Draft[] = []
   const known = highestFence(before)
   const now = highestFence(after)
@@ -54,7 +55,7 @@ function reignEvents({ before, after }: Pair): Draft[] {
   const named = namedReigns(before)
   // A reign is new when nobody named it before. Where no member told its fence before, new cannot be told from newly heard.
   for (const [text, { leaderId, fence }] of namedReigns(after)) {
-    if (known === null || named.has(text) || (compareFences(fence, known) ?? -1) < 0) continue
+    if (known === null || named.has(text) || earlier?.reigns.has(text) === true || (compareFences(fence, known) ?? -1) < 0) continue
     drafts.push(draft('leader-elected', 'info', sentence(after.rule === 'byzantine' ? 'event.primary-named' : 'event.leader-elected', { leader: nameOf(after, leaderId), ...fenceParameters(fence) }), leaderId))
   }
   const lost = before.quorum && before.reign !== null && !after.quorum ? before.reign : null

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { DEFAULT_THRESHOLDS, hostIssuesOf, say, type HostWord } from './index'
+import { answered, expecting, leader, momentOf, NOW } from './cluster.fixture'
+import { DEFAULT_THRESHOLDS, derive, hostIssuesOf, say, withHostIssues, type HostWord } from './index'
 
 const WELL: HostWord = { name: 'db1', answers: true, diskShare: 0.5, memoryShare: 0.94, cpuShare: 0.94, clock: { aheadMs: 3, uncertaintyMs: 5 } }
 
@@ -12,4 +13,11 @@ it.each<[string, Partial<HostWord>, readonly string[]]>([
   ['is so far away that its clock may be right', { clock: { aheadMs: 2_000, uncertaintyMs: 1_900 } }, []],
 ])('a host that %s', (_what, change, said) => {
   expect(hostIssuesOf('c1', [{ ...WELL, ...change }], DEFAULT_THRESHOLDS).map(({ sentence }) => say(sentence))).toEqual(said)
+})
+
+it('a wrong clock is one issue, though member and host both tell of it', () => {
+  const expected = expecting(['n1', 'n2', 'n3']).map((each, i) => ({ ...each, host: `db${i + 1}` }))
+  const moment = momentOf([{ ...answered('n1'), vitals: { 'clock-offset-ms': 5_000 } }, leader('n2'), answered('n3')], expected)
+  const hosts = ['db1', 'db2'].map((name) => ({ ...WELL, name, clock: { aheadMs: 5_000, uncertaintyMs: 5 } }))
+  expect(withHostIssues(derive(moment, NOW).issues, moment, hosts, DEFAULT_THRESHOLDS).map(({ key }) => key)).toEqual(['clock-offset:n1', 'host-clock:db2'])
 })

@@ -1,4 +1,5 @@
 /** What is wrong with the machines of a cluster. They say it themselves; the members may not notice for long. */
+import type { ClusterMoment } from '../observation'
 import type { HealthIssue, Thresholds } from './types'
 import { CONSOLE, sentence } from './sentence'
 
@@ -50,4 +51,11 @@ export function hostIssuesOf(clusterId: string, hosts: readonly HostWord[], thre
     }
     return found
   })
+}
+
+/** Adds the issues of the hosts to those of the members. A wrong clock that a member tells of is not told again of its host. */
+export function withHostIssues(issues: readonly HealthIssue[], { clusterId, expected }: ClusterMoment, hosts: readonly HostWord[], thresholds: Thresholds): HealthIssue[] {
+  const clocks = issues.filter(({ code }) => code === 'clock-offset' && thresholds.rulesOff?.includes(code) !== true)
+  const told = new Set(clocks.map(({ nodeId }) => expected.find(({ id }) => id === nodeId)?.host))
+  return [...issues, ...hostIssuesOf(clusterId, hosts.map((host) => (told.has(host.name) ? { ...host, clock: null } : host)), thresholds)]
 }

@@ -4,7 +4,7 @@ import { isUnknown } from '../observation'
 import { accusationsOf, MISBEHAVIOUR } from './accusations'
 import { isCutFromLeader, linkFailed } from './link-issues'
 import { lacksMajority } from './margin'
-import { CONSOLE, listed, lossInWords, sentence } from './sentence'
+import { CONSOLE, lossInWords, sentence } from './sentence'
 import type { Survey, Voice } from './survey'
 import { nameOf } from './survey'
 import { figure } from './topology'
@@ -75,12 +75,13 @@ function highLatency({ survey, links }: IssueInput): HealthIssue[] {
     const value = figure(link.rttMs)
     if (value === null || value <= limit || link.state === 'down' || survey.byId.get(link.to)?.answering !== true) return []
     return [{
-      key: `high-latency:${link.from}>${link.to}`, code: 'high-latency', severity: 'warning', clusterId, nodeId: link.from, peerId: link.to, by: [link.from],
+      key: `high-latency:${[link.from, link.to].sort().join('<>')}`, code: 'high-latency', severity: 'warning', clusterId, nodeId: link.from, peerId: link.to, by: [link.from],
       sentence: sentence('issue.high-latency.link', { from: nameOf(survey, link.from), to: nameOf(survey, link.to), rttMs: Math.round(value), limitMs: limit }),
       cause: 'cause.overload-or-distance', advice: 'advice.check-network', measure: { value, limit, unit: 'ms' },
     }]
   })
-  return [...survey.voices.flatMap(slow), ...slowLinks]
+  // Both ends measure the same round trip.
+  return [...survey.voices.flatMap(slow), ...slowLinks.filter(({ key }, at) => slowLinks.findIndex((each) => each.key === key) === at)]
 }
 
 function lowAvailability({ survey, state, margin }: IssueInput): HealthIssue[] {
@@ -176,12 +177,12 @@ export const stopsWrites = ({ code }: Alarm): boolean => code === 'NOSPACE' || c
 /** Every member repeats an alarm of the whole cluster: it is one issue. */
 function clusterAlarms({ survey }: IssueInput): HealthIssue[] {
   const alarmsOf = (voice: Voice): Alarm[] => (voice.answering ? (voice.observation?.alarms ?? []) : []).filter(stopsWrites)
-  return [...new Map(survey.voices.flatMap(alarmsOf).map(({ code, text }) => [code, text]))].map(([alarm, text]) => {
-    const voices = survey.voices.filter((voice) => alarmsOf(voice).some(({ code }) => code === alarm))
-    const by = voices.map(({ id }) => id)
+  return [...new Set(survey.voices.flatMap(alarmsOf).map(({ code }) => code))].map((alarm) => {
+    const by = survey.voices.filter((voice) => alarmsOf(voice).some(({ code }) => code === alarm)).map(({ id }) => id)
+    const kind = alarm.toLowerCase()
     return {
       key: `engine-alarm:${alarm}`, code: 'engine-alarm', severity: 'critical', clusterId: survey.moment.clusterId, nodeIds: by, by,
-      sentence: sentence('issue.cluster-alarm', { name: listed(voices), count: voices.length, alarm, text }), cause: 'cause.engine-says', advice: 'advice.see-engine',
+      sentence: sentence(`issue.alarm.${kind}`, { alarm }), cause: `cause.alarm.${kind}`, advice: `advice.alarm.${kind}`,
     }
   })
 }

@@ -4,6 +4,9 @@ import { listed, sentence } from './sentence'
 import { nameOf, type Survey, type Voice } from './survey'
 import type { HealthIssue, TopologyLink } from './types'
 
+/** The key names no side: which one is the smaller can change while the cut stays the same. */
+export const PARTITION = 'link-failed:partition'
+
 /** The sides of a partition, first the one with most voters; empty if there is no partition. */
 function sidesOf({ partition, voices }: Survey): Voice[][] {
   if (partition?.isCertain !== true) return []
@@ -45,7 +48,7 @@ export function linkFailed({ survey, links }: { readonly survey: Survey; readonl
   if (main === undefined) return [...cuts.values()]
   const nodeIds = others.flat().map(({ id }) => id)
   return [{
-    ...common, key: `link-failed:partition:${nodeIds.join(',')}`, nodeIds, by: [...nodeIds, ...main.map(({ id }) => id)], cause: 'cause.network-cut-both',
+    ...common, key: PARTITION, nodeIds, by: [...nodeIds, ...main.map(({ id }) => id)], cause: 'cause.network-cut-both',
     sentence: sentence(others.length === 1 ? 'issue.partition' : 'issue.partitions', { names: listed(others.flat()), count: nodeIds.length, others: listed(main), sides: others.length + 1 }),
   }, ...cuts.values()]
 }

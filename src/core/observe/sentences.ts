@@ -108,7 +108,8 @@ export const SENTENCES = {
   'issue.data-lost.leader': ['name', 'had', 'leader', 'has'],
   'issue.data-lost.own': ['name', 'had', 'has'],
   'issue.member-damaged': ['name'],
-  'issue.cluster-alarm': ['name', 'alarm', 'text', 'count'],
+  'issue.alarm.nospace': ['alarm'],
+  'issue.alarm.corrupt': ['alarm'],
   'issue.partition': ['names', 'others', 'count'],
   'issue.partitions': ['sides', 'names', 'others'],
   'issue.link-cut': ['from', 'to'],
@@ -167,6 +168,8 @@ export const SENTENCES = {
   'cause.membership-change': [],
   'cause.slow-follower': [],
   'cause.lies': [],
+  'cause.alarm.nospace': [],
+  'cause.alarm.corrupt': [],
   'cause.engine-says': [],
 
   'advice.check-node': [],
@@ -193,6 +196,8 @@ export const SENTENCES = {
   'advice.compare-matrix': [],
   'advice.check-follower': [],
   'advice.replace-liar': [],
+  'advice.alarm.nospace': [],
+  'advice.alarm.corrupt': [],
   'advice.see-engine': [],
 
   'event.leader-elected': FENCED,

@@ -4,7 +4,7 @@ import { lacksMajority } from './margin'
 import { fenceText, type Survey } from './survey'
 import type { MemberState } from './types'
 
-/** Reigns that are remembered while too few members answer to tell whether they are over. */
+/** Reigns that are remembered while no quorum holds: a member that wakes up may name one again. */
 const REIGNS_MAX = 16
 
 export interface Beginnings {
@@ -18,17 +18,21 @@ export interface Beginnings {
 
 export const reignKey = (leaderId: string, fence: Measured<Fence>): string => `${isUnknown(fence) ? '' : fenceText(fence)} ${leaderId}`
 
-export function beginningsOf(survey: Survey, state: MemberState, earlier: Beginnings & { readonly quorumAtMs: number | null }): Beginnings {
+export function beginningsOf(survey: Survey, state: MemberState, earlier: Beginnings & { readonly quorumAtMs: number | null; readonly answeredAtMs: ReadonlyMap<string, number> }): Beginnings {
   const { nowMs, voters, needed, thresholds } = survey
   const nowIfSeen = (beforeMs: number | null): number | null => (beforeMs !== null && nowMs - beforeMs <= thresholds.staleAfterMs ? nowMs : null)
-  const seen = voters.filter(({ group, stale, observation }) => group !== null || (!stale && (observation?.reachability === 'stopped' || observation?.reachability === 'ended')))
+  // Where all refuse, it may be the way to them that is closed.
+  const down = ['stopped', 'ended', ...(voters.some(({ answering }) => answering) ? ['refused'] : [])]
+  const seen = voters.filter(({ group, stale, observation }) => group !== null || (!stale && down.includes(observation?.reachability ?? '')))
   const isWatched = seen.length > 0 && seen.length > voters.length - needed
-  const reigns = new Map(isWatched ? [] : [...earlier.reigns].slice(-REIGNS_MAX))
+  const reigns = new Map(survey.quorum || state === 'stopped' ? [] : [...earlier.reigns].slice(-REIGNS_MAX))
   for (const { group } of voters) {
     if (typeof group?.leaderId !== 'string') continue
     const key = reignKey(group.leaderId, group.fence)
     const known = earlier.reigns.get(key)
-    reigns.set(key, known === undefined ? nowIfSeen(earlier.watchedAtMs) : known)
+    // A member that answered through the outage would have said that it leads.
+    const heardAtMs = earlier.outage && (earlier.answeredAtMs.get(group.leaderId) ?? null)
+    reigns.set(key, known === undefined ? (nowIfSeen(earlier.watchedAtMs) ?? nowIfSeen(heardAtMs)) : known)
   }
   const { sinceMs, lackedMajority } = earlier.outage ?? { sinceMs: nowIfSeen(earlier.quorumAtMs), lackedMajority: false }
   return { reigns, watchedAtMs: isWatched ? nowMs : earlier.watchedAtMs, outage: state === 'no-quorum' ? { sinceMs, lackedMajority: lackedMajority || lacksMajority(survey) } : null }

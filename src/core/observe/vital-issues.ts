@@ -4,7 +4,7 @@ import type { Survey } from './survey'
 import type { HealthIssue, Thresholds } from './types'
 
 const DAY_MS = 86_400_000
-const LIMITS = { leaderChangesWithinMs: 15 * 60_000, leaderChangesKeptMax: 1_000 } as const
+const LIMITS = { leaderChangesWithinMs: 15 * 60_000, leaderChangesKeptMax: 1_000, plannedBeforeMs: 2_000 } as const
 
 export interface EarlierVitals {
   /** The last answer of each member. Silence renews no certificate and frees no space. */
@@ -12,11 +12,17 @@ export interface EarlierVitals {
   /** Who led last; null if nobody has, or that member was stopped on purpose. */
   readonly leaderId: string | null
   readonly leaderChangesAtMs: readonly number[]
+  /** When the user last changed the cluster through Quorate; null: never. */
+  readonly plannedAtMs: number | null
 }
 
-export const NO_EARLIER_VITALS: EarlierVitals = { answers: new Map(), leaderId: null, leaderChangesAtMs: [] }
+export const NO_EARLIER_VITALS: EarlierVitals = { answers: new Map(), leaderId: null, leaderChangesAtMs: [], plannedAtMs: null }
 
-export function rememberVitals(earlier: EarlierVitals, { voices, byId, quorum, reign, nowMs }: Survey): EarlierVitals {
+/** A change of leader that the user asked for does not count. It may be seen just before its command is done, or just after. */
+export const withPlannedChange = (earlier: EarlierVitals, nowMs: number): EarlierVitals =>
+  ({ ...earlier, plannedAtMs: nowMs, leaderChangesAtMs: earlier.leaderChangesAtMs.filter((atMs) => nowMs - atMs > LIMITS.plannedBeforeMs) })
+
+export function rememberVitals(earlier: EarlierVitals, { voices, byId, quorum, reign, nowMs, thresholds }: Survey): EarlierVitals {
   const answers = new Map<string, NodeObservation>()
   for (const { id, observation } of voices) {
     const answer = observation?.reachability === 'ok' ? observation : earlier.answers.get(id)
@@ -25,7 +31,8 @@ export function rememberVitals(earlier: EarlierVitals, { voices, byId, quorum, r
   const before = byId.get(earlier.leaderId ?? '')?.observation?.reachability === 'stopped' ? null : earlier.leaderId
   const leaderId = (quorum ? reign?.leaderId : null) ?? before
   const recent = earlier.leaderChangesAtMs.filter((atMs) => nowMs - atMs < LIMITS.leaderChangesWithinMs)
-  return { answers, leaderId, leaderChangesAtMs: before === null || before === leaderId ? recent : [...recent, nowMs].slice(-LIMITS.leaderChangesKeptMax) }
+  const isPlanned = Math.abs(nowMs - (earlier.plannedAtMs ?? Infinity)) <= thresholds.staleAfterMs
+  return { ...earlier, answers, leaderId, leaderChangesAtMs: before === null || before === leaderId || isPlanned ? recent : [...recent, nowMs].slice(-LIMITS.leaderChangesKeptMax) }
 }
 
 type Finding = Pick<HealthIssue, 'code' | 'sentence' | 'cause' | 'advice' | 'measure'> & { readonly severity?: 'critical' }
