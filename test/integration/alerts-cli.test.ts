@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from 'vitest'
 import { createCluster, startConsole, value } from './support/console'
@@ -32,7 +32,24 @@ test('a member dies in its silence, is told when that ends, and can be read abou
   expect(listed).toMatchObject({ version: 1, isLive: false })
   expect(listed.incidents).toContainEqual(expect.objectContaining({ clusterId, untilMs: null, what: expect.stringContaining('killed') as unknown }))
   // Reading has left no trace.
-  expect((await json<{ events: { atMs: number }[] }>('events')).events[0]?.atMs).toBeLessThanOrEqual(stoppedAtMs)
+  const { events } = await json<{ events: { atMs: number; sentence: string }[] }>('events')
+  expect(events[0]?.atMs).toBeLessThanOrEqual(stoppedAtMs)
+  expect(events.map(({ sentence }) => sentence)).toContainEqual(expect.stringMatching(/^No longer silenced: n1/))
+  expect((await run('alerts', 'silence', '--for', '1h', '--reason', 'typo', '--member', 'n1,nope', '--data', folder)).stderr).toContain('No member called nope is known')
+})
+
+test('a command tells of damaged files, and so does the next console', async () => {
+  const folder = temporaryFolder()
+  for (const name of ['receivers.json', 'history.db']) writeFileSync(path.join(folder, name), '{'.repeat(200))
+  expect((await run('alerts', 'receivers', '--json', '--data', folder)).stderr).toMatch(/receivers of alerts could not be read.*history could not be read/s)
+  const { client } = await startConsole(folder)
+  expect(value(await client.call('system.status', {})).notices.map(({ id }) => id)).toEqual(['notice.receivers-set-aside', 'notice.history.set-aside-corrupt'])
+})
+
+test('a list makes no folder of a mistyped name', async () => {
+  const typo = path.join(temporaryFolder(), 'typo')
+  const { code, stderr } = await run('incidents', '--data', typo)
+  expect([code, stderr, existsSync(typo)]).toEqual([0, expect.stringContaining('No data folder'), false])
 })
 
 test('bash completes commands, options and choices', async () => {

@@ -9,3 +9,5 @@ test.each(['', '2', '0h', '-2h', '2hours', 'x2h', '1e9h', '99999999999d'])('"%s"
 test('a start is a span from now, or a whole date and time', () => {
   expect(['1s', '1970-01-01T01:01+01:00', '13', '2030-13-01T10:00'].map((text) => parseStart(text, 5))).toMatchObject([ok(1_005), ok(60_000), { ok: false }, { ok: false }])
 })
+
+test('a start is on a day of the calendar', () => expect(['2027-02-30T10:00', '2028-02-29T23:00-05:00'].map((text) => parseStart(text, 5).ok)).toEqual([false, true]))

@@ -25,7 +25,9 @@ export function parseStart(text: string, nowMs: number): Parsed {
   const span = parseSpan(text)
   if (span.ok) return ok(nowMs + span.value)
   const atMs = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d/.test(text) ? Date.parse(text.replace(' ', 'T')) : NaN
-  return atMs >= 0 ? ok(atMs) : wrong('time', text, '3h or 2030-01-31T13:00')
+  // Date.parse takes 30 February for a day in March.
+  const isDay = new Date(text.slice(0, 10)).getUTCDate() === Number(text.slice(8, 10))
+  return atMs >= 0 && isDay ? ok(atMs) : wrong('time', text, '3h or 2030-01-31T13:00')
 }
 
 /** "0.1" or "10%". */

@@ -12,6 +12,7 @@ export interface Notification {
 }
 
 export interface Badge {
+  /** Clusters that need you and have an alert that rings. */
   readonly firing: number
   readonly worst: 'quorate' | 'at-risk' | 'no-quorum' | 'unknown'
 }

@@ -6,11 +6,12 @@ import type { historyContract } from '../../contract/history'
 import { HOSTS_HISTORY } from '../../contract/hosts'
 import type { Incident, incidentsContract } from '../../contract/incidents'
 import type { LoadSample } from '../../contract/load'
+import { isUnderWay } from '../../contract/operations'
 import type { silencesContract } from '../../contract/silences'
 import type { Settings } from '../../contract/system'
 import { shareOf, type HostFigures } from '../../core/host'
 import { isUnknown, type Measured } from '../../core/observation'
-import { hostIssuesOf, samplesOfLag, type HostWord, type Sample, type Sentence } from '../../core/observe'
+import { samplesOfLag, withHostIssues, type HostWord, type Sample, type Sentence } from '../../core/observe'
 import type { Handlers } from '../../wire/handlers'
 import { Backfill, type BackfillOptions } from './backfill'
 import { recordedEvent, type NewEvent } from './events'
@@ -33,6 +34,8 @@ export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thre
   readonly lab: (clusterId: string) => Scene['lab']
   /** What the hosts of a cluster say. */
   readonly hosts: (clusterId: string) => readonly HostWord[]
+  /** The user changes a cluster in a way that may cost an election. */
+  readonly onPlanned: (clusterId: string) => void
 }
 
 /** Where history cannot be kept, alerts live as long as the console does. */
@@ -52,6 +55,8 @@ export class Recorder {
   private readonly given: RecorderOptions
   private readonly history: History | null
   private readonly backfill: Backfill | null
+  /** The latest of each cluster. */
+  private readonly sentences = new Map<string, Sentence>()
   private noticeIds: readonly string[] = []
 
   constructor(given: RecorderOptions) {
@@ -86,15 +91,19 @@ export class Recorder {
     if (!this.given.cluster(clusterId)?.paused) this.history?.recordEvents(events.map(recordedEvent))
     // A console that is behind knows nothing new: no alert begins or ends by that.
     if (derivation.state === 'behind') return
-    const withHosts = { ...derivation, issues: [...derivation.issues, ...hostIssuesOf(clusterId, this.given.hosts(clusterId), this.health.thresholds(clusterId))] }
+    const withHosts = { ...derivation, issues: withHostIssues(derivation.issues, moment, this.given.hosts(clusterId), this.health.thresholds(clusterId)) }
     const lab = this.given.lab(clusterId)
+    if (lab !== null && isUnderWay(lab.operation)) this.given.onPlanned(clusterId)
+    this.sentences.set(clusterId, derivation.sentence)
     this.health.observe(withHosts, startingIn(lab))
     this.incidents.observe({ moment, derivation: withHosts, events, alerts: this.health.open(clusterId), lab })
   }
 
   event(event: NewEvent): void {
     this.history?.recordEvents([event])
-    if (event.clusterId !== null && CHANGES.includes(event.kind)) this.incidents.planned(event.clusterId, event.atMs)
+    if (event.clusterId === null || !CHANGES.includes(event.kind)) return
+    this.incidents.planned(event.clusterId, event.atMs)
+    this.given.onPlanned(event.clusterId)
   }
 
   loadSample(clusterId: string, sample: LoadSample): void {
@@ -111,6 +120,7 @@ export class Recorder {
     this.health.forget(clusterId)
     this.incidents.forget(clusterId)
     this.receivers.forget(clusterId)
+    this.sentences.delete(clusterId)
     this.backfill?.forget(clusterId)
     this.history?.forget(clusterId)
   }
@@ -139,7 +149,7 @@ export class Recorder {
   private openReceivers(): Receivers {
     const { kept, notices, cluster, options: { secrets, nowMs, onlyRecords, mayRun = () => Promise.resolve(false) } } = this.given
     const receivers = new Receivers({
-      kept: kept('receivers'), secrets, nowMs, mayRun, nameOf: (clusterId) => cluster(clusterId)?.name ?? null,
+      kept: kept('receivers'), secrets, nowMs, mayRun, nameOf: (clusterId) => cluster(clusterId)?.name ?? null, sentenceOf: (clusterId) => this.sentences.get(clusterId),
       onFailure: ({ id, name }, reason) => (reason === null ? notices.withdraw(`receiver-${id}`) : notices.raise(`receiver-${id}`, 'warning', 'notice.receiver-fails', { name, reason })),
     })
     if (onlyRecords === true) return receivers

@@ -8,7 +8,6 @@ import { parseFromAgent } from '../../contract/agent'
 import type { ClusterInfo } from '../../contract/clusters'
 import { consoleContract, type ConsoleContract } from '../../contract/console'
 import type { ConsoleSentenceKey } from '../../contract/console-sentences'
-import { isRinging } from '../../contract/health'
 import type { LoadState } from '../../contract/load'
 import type { SandboxState } from '../../contract/sandbox'
 import { SETTINGS_DEFAULTS, settingsSchema, type SystemStatus } from '../../contract/system'
@@ -24,6 +23,7 @@ import { BRIEF_HOLDER, openDataDirectory, openDocument, UnreadableFile, type Dat
 import { Engines } from './engines'
 import { consoleEvent, endedEvent, GAP_TOLD_FROM_MS, operationEvents } from './events'
 import { hostHandlers } from './host-handlers'
+import { takeUpNotices } from './left-notices'
 import { createLive, watchForSleep, type Live, type Settled, type SleepWatch } from './live'
 import type { Badge, ConsoleOptions } from './options'
 import { Recorder } from './recorder'
@@ -72,6 +72,7 @@ export class ConsoleService {
   private readonly statuses = createTopic<SystemStatus>()
   private readonly startedAtMs: number
   private readonly notices: Notices
+  private readonly leaveNotices: () => void
   private readonly settings: SettingsStore
   private readonly registry: Registry
   private readonly fresh: boolean
@@ -102,6 +103,7 @@ export class ConsoleService {
     this.dataDirectory = directory.path
     this.startedAtMs = nowMs()
     this.notices = createNotices(nowMs, () => this.tellStatus())
+    this.leaveNotices = takeUpNotices(directory, this.notices, options.onlyHosts === true, nowMs)
     this.settings = createSettings(this.document('settings.json', settingsSchema, SETTINGS_DEFAULTS, 'notice.settings-set-aside'), (settings) => {
       this.askMembers()
       for (const { id } of this.registry.list()) if (this.sandbox.has(id)) this.expectMembers(id)
@@ -116,7 +118,7 @@ export class ConsoleService {
       options, directory: directory.path, notices: this.notices, settings: () => this.settings.get(), thresholds: (clusterId) => this.thresholds(clusterId),
       members: (clusterId) => this.sandbox.cluster(clusterId)?.file.nodes.flatMap((node) => (node.host ? [{ ...node, host: this.hosts.remote(node.host) }] : [])) ?? [],
       kept: (name) => this.document(`${name}.json`, v.array(v.unknown()), [], `notice.${name}-set-aside`),
-      lab: (clusterId) => this.sandbox.cluster(clusterId)?.state() ?? null,
+      lab: (clusterId) => this.sandbox.cluster(clusterId)?.state() ?? null, onPlanned: (clusterId) => this.live.planned(clusterId),
       hosts: (clusterId) => this.usedHosts.wordsOn(clusterId), cluster: (clusterId) => this.registry.get(clusterId),
     })
     this.recorder.health.onChange(() => this.tellBadge())
@@ -205,6 +207,7 @@ export class ConsoleService {
     for (const channel of this.channels) channel.close()
     await this.commandSocket?.close()
     recorder.close()
+    this.leaveNotices()
     this.directory.close()
   }
 
@@ -327,9 +330,7 @@ export class ConsoleService {
 
   /** Figures for the tray, when they change. */
   private tellBadge(): void {
-    const alerts = this.recorder.health.open().filter(isRinging)
-    const states = this.registry.list().flatMap((cluster) => (cluster.paused ? [] : [this.live.state(cluster.id)]))
-    const badge = badgeOf(alerts.length, states)
+    const badge = badgeOf(this.recorder.health.open(), this.registry.list().flatMap(({ id, paused }) => (paused ? [] : [this.live.told(id)])))
     if (this.badge?.firing === badge.firing && this.badge.worst === badge.worst) return
     this.badge = badge
     this.options.onBadge?.(badge)

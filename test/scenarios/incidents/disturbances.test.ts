@@ -5,6 +5,7 @@ import type { FaultInForce } from '../../../src/contract/sandbox'
 import { NO_SPACE, type NodeObservation, type Reachability } from '../../../src/core/observation'
 import { say } from '../../../src/core/observe'
 import { answered, expecting, link, NOW, silent } from '../../../src/core/observe/cluster.fixture'
+import { badgeOf } from '../../../src/main/console/badge'
 import { Watching } from './watching'
 
 const POLL_MS = 500
@@ -141,6 +142,24 @@ test('what the user stops, starts or hands over is no incident, and hides no fai
   cluster.pass(5, { down: { n1: 'stopped', n5: 'timeout' } }).pass(5, { lab: { ...RUNNING, phase: 'stopped' } })
   cluster.pass(4, { ...WELL, lab: { ...RUNNING, phase: 'starting' }, leader: null }).pass(10, { lab: RUNNING, leader: 'n2', term: 5 })
   expect(cluster.cards()).toEqual(['over: n5 went silent. Then the cluster was stopped.'])
+})
+
+test('leadership that is handed over again and again is no frequent change, whether it is seen before or after the command ends', () => {
+  const cluster = new Cluster()
+  for (let term = 3; term < 17; term += 1) {
+    const next = { leader: `n${1 + term % 3}`, term }
+    cluster.pass(1, term % 2 === 0 ? next : {})
+    cluster.recorder.event({ atMs: Date.now(), clusterId: 'c1', nodeId: null, kind: 'operation-members-changed', severity: 'info', sentence: { key: '', parameters: {} } })
+    cluster.pass(5, next)
+  }
+  expect(cluster.recorder.health.open()).toEqual([])
+})
+
+test('the badge counts clusters that need you, not their alerts', () => {
+  const cluster = new Cluster(5)
+  const count = ({ recorder, live }: Cluster): number => badgeOf(recorder.health.open(), [live.told('c1')]).firing
+  expect(count(cluster.pass(10, { down: { n1: 'refused' } }))).toBe(0)
+  expect(count(cluster.pass(10, { down: { n1: 'refused', n4: 'refused' } }))).toBe(1)
 })
 
 test('a cluster that falls silent as a whole needs you', () => {

@@ -60,7 +60,7 @@ export class Watching {
     const { directory } = this
     const recorder = new Recorder({
       directory, notices: createNotices(nowMs, quiet), settings: () => SETTINGS_DEFAULTS, thresholds: () => DEFAULT_THRESHOLDS, members: () => [], hosts: () => [],
-      kept: () => ({ isNew: true, get: () => [], set: () => ok(null) }), lab: () => this.lab,
+      kept: () => ({ isNew: true, get: () => [], set: () => ok(null) }), lab: () => this.lab, onPlanned: (id) => this.live.planned(id),
       cluster: (id) => ({ id, name: 'orders', kind: 'sandbox', isManaged: true, engine: 'Raft', critical: false, group: null, createdAtMs: 0, paused: this.lab?.phase === 'stopped' }),
       options: {
         dataDirectory: directory, version: '0', transport: 'loopback', forkAgent: () => Promise.resolve(fail('start-failed', '')), programs: '', secrets: MEMORY_ONLY,

@@ -63,6 +63,9 @@ const alerts: Read = async ({ client, clusterId, nameOf }, fromMs) => {
   return ok({ headings: ['SINCE', 'CLUSTER', 'STATE', 'SEVERITY', 'RULE', 'WHAT'], rows, entries, truncated: entries.length === PAGE_ROWS })
 }
 
+/** These events repeat the words that their alert fired with. */
+const OF_ALERT = new Map([['alert-resolved', 'Resolved: '], ['alert-acknowledged', 'Acknowledged: '], ['alert-silenced', 'Silenced: '], ['alert-unsilenced', 'No longer silenced: ']])
+
 const events: Read = async ({ client, clusterId, nameOf }, fromMs) => {
   const filter = { clusterId, nodeIds: [], kinds: [], severities: [], text: '', fromMs, toMs: null }
   const found: RecordedEvent[] = []
@@ -73,7 +76,7 @@ const events: Read = async ({ client, clusterId, nameOf }, fromMs) => {
     found.push(...page.value.events)
     truncated = page.value.more
   }
-  const entries = found.map((event) => ({ ...event, cluster: nameOf(event.clusterId), sentence: words(event.sentence) }))
+  const entries = found.map((event) => ({ ...event, cluster: nameOf(event.clusterId), sentence: (OF_ALERT.get(event.kind) ?? '') + words(event.sentence) }))
   const rows = entries.map(({ atMs, cluster, severity, kind, sentence }) => [localTime(atMs), cluster ?? '-', severity, kind, sentence])
   return ok({ headings: ['TIME', 'CLUSTER', 'SEVERITY', 'KIND', 'WHAT'], rows, entries, truncated })
 }

@@ -34,7 +34,7 @@ export function receiversCommand(dataDirectory: string, finish: Finish): Command
   const adding = recordsCommand('add', 'send alerts to a webhook, or to the standard input of a program', dataDirectory)
     .argument('[command...]', 'after --: a program and its arguments; no shell reads them')
     .option('--webhook <url>', 'an address that takes the format of Alertmanager, version 4').option('--cluster <name>', 'only the alerts of this cluster')
-    .action(async (command: string[], given: { webhook?: string; cluster?: string }, own: Command) => finish(await onRecords(own, given.cluster, (records) => add(given.webhook, command, records))))
+    .action(async (command: string[], given: { webhook?: string; cluster?: string }, own: Command) => finish(await onRecords(own, given.cluster, (records) => add(given.webhook, command, records), { adds: true })))
   return recordsCommand('receivers', 'list the webhooks and commands that get the alerts', dataDirectory)
     .action(async (_given: unknown, own: Command) => finish(await onRecords(own, undefined, list)))
     .addCommand(adding).addCommand(onOne('test', 'send one made-up alert', 'The test was delivered.')).addCommand(onOne('remove', 'send no more alerts there', 'The receiver was removed.'))

@@ -1,13 +1,21 @@
 /** What the commands about alerts share: the way to the records, and how rows and times are written. */
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import path from 'node:path'
 import { Command } from 'commander'
 import type { ClusterInfo } from '../../../contract/clusters'
+import { CONSOLE_SENTENCES } from '../../../contract/console-sentences'
 import { fail, ok, type Result } from '../../../core/base'
+import { say } from '../../../core/observe'
 import type { ConsoleClient } from '../../../wire/client'
 import { reachRecords } from '../console-here'
 import { EXIT } from '../exit-codes'
 import { dataOption } from '../fault-command'
 import { failed, inForm, printable, printed, type Outcome } from '../outcome'
 import { columns } from '../table'
+
+/** A console that is suspended takes the connection, and never answers. */
+const ANSWER_TIMEOUT_MS = 10_000
 
 export interface Records {
   readonly client: ConsoleClient
@@ -16,7 +24,11 @@ export interface Records {
   /** The cluster that was named; null if none was. */
   readonly clusterId: string | null
   readonly nameOf: (clusterId: string | null) => string | null
+  /** Adds a line to standard error, also with --json. */
+  readonly warn: (text: string) => void
 }
+
+type Work = (records: Records) => Promise<Result<Outcome>>
 
 export const recordsCommand = (name: string, description: string, dataDirectory: string): Command =>
   new Command(name).description(description).option('--json', 'for programs (docs/json.md)').addOption(dataOption(dataDirectory))
@@ -27,20 +39,37 @@ function choose(clusters: readonly ClusterInfo[], name: string | undefined): Res
   return found ? ok(found.id) : fail('not-found', `There is no cluster called ${name}.`, clusters.length === 0 ? 'There is none at all.' : `There are: ${clusters.map((each) => each.name).join(', ')}.`)
 }
 
-export async function onRecords(command: Command, cluster: string | undefined, work: (records: Records) => Promise<Result<Outcome>>): Promise<Outcome> {
-  // Options that a command shares with its parent are read by the parent.
-  const { data, json } = command.optsWithGlobals<{ data: string; json?: boolean }>()
-  const end = (result: Result<Outcome>): Outcome => inForm(result.ok ? result.value : failed(result.error), json)
-  const reached = await reachRecords(data)
-  if (!reached.ok) return end(reached)
+async function inFolder(folder: string, cluster: string | undefined, work: Work, warn: Records['warn']): Promise<Result<Outcome>> {
+  const reached = await reachRecords(folder)
+  if (!reached.ok) return reached
   const { client, release, isLive } = reached.value
   try {
-    const listed = await client.call('clusters.list', {})
-    if (!listed.ok) return end(listed)
+    const listed = await client.call('clusters.list', {}, { timeoutMs: ANSWER_TIMEOUT_MS })
+    if (!listed.ok) return fail(listed.error.code, listed.error.message, `The console on ${folder} may hang or be suspended. Resume it or end it, then try again.`)
     const chosen = choose(listed.value, cluster)
-    return end(chosen.ok ? await work({ client, isLive, clusterId: chosen.value, nameOf: (clusterId) => listed.value.find(({ id }) => id === clusterId)?.name ?? clusterId }) : chosen)
+    const result = chosen.ok ? await work({ client, isLive, warn, clusterId: chosen.value, nameOf: (clusterId) => listed.value.find(({ id }) => id === clusterId)?.name ?? clusterId }) : chosen
+    // Afterwards: damage may show only when the history is read.
+    const status = await client.call('system.status', {}, { timeoutMs: ANSWER_TIMEOUT_MS })
+    for (const { severity, sentence } of status.ok ? status.value.notices : []) if (severity !== 'info') warn(say(sentence, CONSOLE_SENTENCES))
+    return result
   } finally {
     await release()
+  }
+}
+
+/** Only a command that `adds` something makes a data folder that is missing. The others read an empty one in its place. */
+export async function onRecords(command: Command, cluster: string | undefined, work: Work, { adds = false } = {}): Promise<Outcome> {
+  // Options that a command shares with its parent are read by the parent.
+  const { data, json } = command.optsWithGlobals<{ data: string; json?: boolean }>()
+  const isMissing = !existsSync(data)
+  const warnings = isMissing ? [`No data folder was found at ${data}.`] : []
+  const empty = isMissing && !adds ? mkdtempSync(path.join(tmpdir(), 'quorate-empty-')) : null
+  try {
+    const result = await inFolder(empty ?? data, cluster, work, (text) => void warnings.push(text))
+    const outcome = inForm(result.ok ? result.value : failed(result.error), json)
+    return { ...outcome, stderr: warnings.map((text) => `! ${oneLine(text)}\n`).join('') + (outcome.stderr ?? '') }
+  } finally {
+    if (empty !== null) rmSync(empty, { recursive: true, force: true })
   }
 }
 

@@ -1,5 +1,6 @@
 /** `quorate alerts silence`, `silences` and `unsilence`. */
 import type { Command } from 'commander'
+import type { AlertMember } from '../../../contract/health'
 import { isInForce, type Silence } from '../../../contract/silences'
 import { fail, ok, type Result } from '../../../core/base'
 import { EXIT_CODES_HELP } from '../exit-codes'
@@ -19,12 +20,25 @@ interface Given {
 
 const scopeOf = ({ clusterId, members, rule }: Silence, { nameOf }: Records): string[] => [nameOf(clusterId) ?? 'all clusters', members.join(',') || 'all members', rule ?? 'all rules']
 
-/** A mistyped member would quiet nothing, and nobody would notice before the night. */
-async function checkMembers({ client, clusterId }: Records, members: readonly string[]): Promise<Result<null>> {
-  const view = clusterId === null || members.length === 0 ? null : await client.call('clusters.view', { clusterId })
-  const known = view?.ok === true ? view.value.derivation.topology.nodes : []
-  const stranger = members.find((member) => !known.some(({ id, name }) => member === id || member === name))
-  return stranger === undefined || known.length === 0 ? ok(null) : fail('not-found', `The cluster has no member ${stranger}.`, `There are: ${known.map(({ name }) => name).join(', ')}.`)
+async function membersIn({ client, isLive }: Records, clusterId: string): Promise<readonly AlertMember[]> {
+  if (isLive) return client.call('clusters.view', { clusterId }).then((view) => (view.ok ? view.value.derivation.topology.nodes : []))
+  return client.call('history.moment', { clusterId, atMs: Date.now() }).then((moment) => (moment.ok ? moment.value.expected : []))
+}
+
+/** A mistyped member would quiet nothing, and nobody would notice before the night. It is refused only where the members are known for sure. */
+async function checkMembers(records: Records, members: readonly string[]): Promise<Result<null>> {
+  const { client, clusterId, isLive, warn } = records
+  if (members.length === 0) return ok(null)
+  if (members.some((member) => member.trim() === '')) return fail('usage', '--member needs the id or name of a member.', 'For example: --member n2')
+  const listed = await client.call('clusters.list', {})
+  if (!listed.ok) return listed
+  const known: AlertMember[] = []
+  for (const { id } of listed.value) if (id === (clusterId ?? id)) known.push(...await membersIn(records, id))
+  const strangers = members.filter((member) => !known.some(({ id, name }) => [id, name].includes(member.trim()))).join(', ')
+  if (strangers === '') return ok(null)
+  if (isLive && clusterId !== null && known.length > 0) return fail('not-found', `The cluster has no member ${strangers}.`, `There are: ${known.map(({ name }) => name).join(', ')}.`)
+  warn(`No member called ${strangers} is known. Check the spelling.`)
+  return ok(null)
 }
 
 async function add({ for: length, from, reason, member: members = [], rule }: Given, records: Records): Promise<Result<Outcome>> {
@@ -63,7 +77,7 @@ export const silenceCommands = (dataDirectory: string, finish: Finish): Command[
     .option('--cluster <name>', 'only this cluster')
     .option('--member <id>', 'only this member, by id or name; may be repeated', (text, before: readonly string[] = []) => [...before, ...text.split(',')])
     .option('--rule <code>', 'only this rule, as `quorate alerts` names it')
-    .action(async (given: Given, own: Command) => finish(await onRecords(own, given.cluster, (records) => add(given, records))))
+    .action(async (given: Given, own: Command) => finish(await onRecords(own, given.cluster, (records) => add(given, records), { adds: true })))
     .addHelpText('after', `
 Examples:
   $ quorate alerts silence --for 2h --reason "new disk" --cluster orders --member n2

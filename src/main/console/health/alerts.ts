@@ -59,7 +59,7 @@ export interface AlertOutcome {
   readonly fired: readonly AlertState[]
 }
 
-const wordsOf = ({ severity, sentence, by, cause, advice, silencedUntilMs }: AlertState): string => JSON.stringify([severity, sentence, by, cause, advice, silencedUntilMs])
+const wordsOf = ({ severity, sentence, by, cause, advice, members, silencedUntilMs }: AlertState): string => JSON.stringify([severity, sentence, by, cause, advice, members, silencedUntilMs])
 
 function begin(issue: HealthIssue, atMs: number): AlertState {
   return {

@@ -42,6 +42,7 @@ export type AlertTransition = 'alert-fired' | 'alert-resolved' | 'alert-acknowle
 const OF_ABSENCE = ['quorum-at-risk', 'low-availability', 'no-leader']
 const SEVERITIES = ['critical', 'warning', 'info']
 
+const idsIn = (alert: AlertState): string => membersOf(alert).map(({ id }) => id).join()
 const gravestFirst = (left: AlertState, right: AlertState): number =>
   Number(right.phase === 'firing') - Number(left.phase === 'firing') || SEVERITIES.indexOf(left.severity) - SEVERITIES.indexOf(right.severity) || right.sinceMs - left.sinceMs
 const newestFirst = (left: AlertState, right: AlertState): number => (right.firedAtMs ?? right.sinceMs) - (left.firedAtMs ?? left.sinceMs)
@@ -134,7 +135,7 @@ export class Health {
     // What only reads differently is shown, but is no transition to keep.
     const kept = changed.filter((alert) => {
       const was = before.open.get(alert.issueKey)?.alert
-      return was?.phase !== alert.phase || was.severity !== alert.severity || was.silencedUntilMs !== alert.silencedUntilMs
+      return was?.phase !== alert.phase || was.severity !== alert.severity || was.silencedUntilMs !== alert.silencedUntilMs || idsIn(was) !== idsIn(alert)
     })
     if (kept.length > 0) this.ports.alerts.save(kept, atMs)
     for (const alert of kept) if (alert.phase === 'resolved' && alert.firedAtMs !== null) this.ports.onTransition(alert, 'alert-resolved')

@@ -29,6 +29,7 @@ export class Silences {
   add({ replaces, ...wanted }: NewSilence): Result<Silence, CommonErrorCode> {
     const nowMs = this.nowMs()
     const silence = { id: randomBytes(4).toString('hex'), ...wanted, fromMs: Math.max(nowMs, wanted.fromMs ?? 0), createdAtMs: nowMs }
+    if (silence.untilMs <= nowMs) return fail('invalid-input', 'The silence would end in the past.', 'Choose a later time.')
     if (silence.untilMs <= silence.fromMs) return fail('invalid-input', 'The silence would end before it begins.', 'Choose a later end.')
     if (silence.untilMs > nowMs + SILENCE_LIMITS.aheadMsMax) return fail('invalid-input', 'A silence ends within a year.', 'Choose an earlier end, or switch the rule off.')
     const others = this.afterEnding(replaces, nowMs)

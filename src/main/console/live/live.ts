@@ -3,8 +3,8 @@ import type { ClusterView, ViewChange } from '../../../contract/clusters'
 import { diff } from '../../../core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
 import {
-  applyChange, derive, eventsBetween, NOTHING_EARLIER, remember,
-  type ClusterDerivation, type ClusterEvent, type ClusterState, type Earlier, type Thresholds,
+  applyChange, derive, eventsBetween, NOTHING_EARLIER, remember, withPlannedChange,
+  type ClusterDerivation, type ClusterEvent, type Earlier, type Thresholds,
 } from '../../../core/observe'
 
 /** Observations that arrive within this time are told as one moment. */
@@ -134,7 +134,12 @@ export function createLive(options: LiveOptions) {
     /** Derives the view from everything heard until now. Watchers get the same after `GATHER_MS` at most. */
     view: (clusterId: string): ClusterView => viewOf(entries.get(clusterId) ?? unheard(clusterId, options.nowMs()), options),
     /** As it was told last. */
-    state: (clusterId: string): ClusterState => entries.get(clusterId)?.view?.derivation.state ?? 'unknown',
+    told: (clusterId: string): ClusterDerivation | null => entries.get(clusterId)?.view?.derivation ?? null,
+    /** The user changes the cluster through Quorate, or just has. */
+    planned: (clusterId: string): void => {
+      const entry = entries.get(clusterId)
+      if (entry) entry.earlier = { ...entry.earlier, vitals: withPlannedChange(entry.earlier.vitals, options.nowMs()) }
+    },
     /** Tells the listener every cluster as it is, then each change. Returns the function that ends it. */
     watch: (listener: (change: ViewChange) => void): (() => void) => {
       for (const [clusterId, { view }] of entries) if (view !== null) listener({ clusterId, patch: [view] })

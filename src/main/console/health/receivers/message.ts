@@ -4,7 +4,7 @@ import * as v from 'valibot'
 import { CONSOLE_SENTENCES } from '../../../../contract/console-sentences'
 import { timeMs } from '../../../../contract/fields'
 import { membersOf, type AlertState } from '../../../../contract/health'
-import { say } from '../../../../core/observe'
+import { say, type Sentence } from '../../../../core/observe'
 
 /** Go's zero time: the end of an alert that has none. */
 const NO_END = '0001-01-01T00:00:00Z'
@@ -18,12 +18,15 @@ export type Letter = v.InferOutput<typeof letterSchema>
 
 const fingerprintOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16)
 
-export function letterOf(alert: AlertState, cluster: string): Letter {
+export function letterOf(alert: AlertState, cluster: string, situation?: Sentence): Letter {
   const { code, clusterId, issueKey, severity, sentence, cause, advice } = alert
   const member = membersOf(alert).map(({ name }) => name).join(',')
   return {
     labels: { alertname: code, cluster, cluster_id: clusterId, issue: issueKey, severity, ...(member !== '' && { member }) },
-    annotations: { summary: say(sentence, CONSOLE_SENTENCES), description: [cause, advice].map((key) => say({ key, parameters: {} }, CONSOLE_SENTENCES)).join(' ') },
+    annotations: {
+      summary: say(sentence, CONSOLE_SENTENCES), description: [cause, advice].map((key) => say({ key, parameters: {} }, CONSOLE_SENTENCES)).join(' '),
+      ...(situation && { situation: say(situation) }),
+    },
     startsAtMs: Math.round(alert.firedAtMs ?? alert.sinceMs), fingerprint: fingerprintOf(`${clusterId}/${issueKey}`),
   }
 }

@@ -78,6 +78,7 @@ function receiversOf(change: Partial<ReceiversPorts> = {}) {
   const [files, failures] = [new Map<string, unknown[]>(), [] as (string | null)[]]
   const receivers = new Receivers({
     kept: keptIn(files)('receivers'), nowMs: () => 9_000, nameOf: () => 'orders', mayRun: () => Promise.resolve(false), onFailure: (_receiver, reason) => failures.push(reason),
+    sentenceOf: () => ({ key: 'writes.go-on', parameters: {} }),
     secrets: { seal: (plain) => Promise.resolve(btoa(plain)), unseal: (sealed) => Promise.resolve(atob(sealed)) }, ...change,
   })
   onTestFinished(() => receivers.close())
@@ -104,7 +105,7 @@ describe('a webhook', () => {
     receivers.follow([])
     await expect.poll(() => got.length, PATIENT).toBe(2)
     const groupLabels = { alertname: 'node-failed', cluster_id: 'c1', issue: 'n1' }
-    const [labels, annotations] = [{ ...groupLabels, cluster: 'orders', member: 'n1', severity: 'warning' }, { summary: 'Dead.', description: 'Why. Look.' }]
+    const [labels, annotations] = [{ ...groupLabels, cluster: 'orders', member: 'n1', severity: 'warning' }, { summary: 'Dead.', description: 'Why. Look.', situation: 'Writes go on.' }]
     expect(got.map(({ body }) => body)).toEqual([['firing', '0001-01-01T00:00:00Z'], ['resolved', '1970-01-01T00:00:09.000Z']].map(([status, endsAt]) => ({
       version: '4', groupKey: '{}:{alertname="node-failed", cluster_id="c1", issue="n1"}', truncatedAlerts: 0, status, receiver: 'quorate', groupLabels, commonLabels: labels, commonAnnotations: annotations, externalURL: '',
       alerts: [{ status, labels, annotations, startsAt: '1970-01-01T00:00:02.000Z', endsAt, generatorURL: '', fingerprint: expect.stringMatching(/^[\da-f]{16}$/) as unknown }],

@@ -6,6 +6,7 @@ import type { AlertState } from '../../../../contract/health'
 import type { SecretStore } from '../../../../contract/ports'
 import { commandLine, commandSchema, RECEIVER_LIMITS, type NewReceiver, type Receiver, type receiversContract } from '../../../../contract/receivers'
 import { fail, ok, type Result } from '../../../../core/base'
+import type { Sentence } from '../../../../core/observe'
 import type { Handlers } from '../../../../wire/handlers'
 import { readList, writeList, type KeptList } from '../kept-list'
 import { deliver, notDelivered, type Delivery } from './deliver'
@@ -25,6 +26,8 @@ export interface ReceiversPorts {
   readonly nowMs: () => number
   /** Null if there is no such cluster. */
   readonly nameOf: (clusterId: string) => string | null
+  /** The one sentence of a cluster, if it has been observed. */
+  readonly sentenceOf: (clusterId: string) => Sentence | undefined
   /** Asks a person, outside of any page, whether this command may run. */
   readonly mayRun: (line: string) => Promise<boolean>
   /** A receiver has begun to fail, or fails for another reason. Null: it fails no longer. */
@@ -128,10 +131,10 @@ export class Receivers {
   }
 
   private open({ alerts, ...receiver }: Kept): Opened {
-    const { nowMs, nameOf, onFailure } = this.ports
+    const { nowMs, nameOf, sentenceOf, onFailure } = this.ports
     let told: string | null = null
     const outbox: Outbox = new Outbox(alerts, {
-      nowMs, letterOf: (alert) => letterOf(alert, nameOf(alert.clusterId) ?? alert.clusterId), send: (message, stop) => this.send(receiver.target, message, stop),
+      nowMs, letterOf: (alert) => letterOf(alert, nameOf(alert.clusterId) ?? alert.clusterId, sentenceOf(alert.clusterId)), send: (message, stop) => this.send(receiver.target, message, stop),
       onRest: () => {
         const reason = outbox.state().failure?.reason ?? null
         if (reason !== told) onFailure(receiver, (told = reason))
