@@ -80,6 +80,7 @@ export const CONSOLE_SENTENCES = {
   'incident.repeats': 'It happened {count} times.',
   'incident.outage': 'Writes stopped.',
   'incident.found-leaderless': 'The cluster was found without a leader.',
+  'incident.left-out': '{names} seems cut off: it answers, but does not hear the leader. | {names} seem cut off: they answer, but do not hear the leader.',
   'incident.flaps': 'The connection came and went {count} times.',
   'incident.leaderless': 'Nobody leads.',
   'incident.took-over': '{leader} took over in {fenceKey} {fence}.',

@@ -1,5 +1,6 @@
 /** Ten disturbances of real processes. Each gives exactly one incident within five seconds, with its cause first and no false alert. */
-import { writeFileSync } from 'node:fs'
+import { spawn, type ChildProcess } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { CONSOLE_SENTENCES } from '../../src/contract/console-sentences'
@@ -11,7 +12,7 @@ import { childProcesses, type ForkAgent } from '../../src/main/console/hosts'
 import type { ConsoleClient } from '../../src/wire/client'
 import { built } from '../integration/support/built'
 import { createCluster, derivationOf, leaderOf, momentOf, startConsole, stateOf, untilState, value } from '../integration/support/console'
-import { EtcdTestCluster, etcdInstalled } from '../integration/support/etcd-cluster'
+import { EtcdTestCluster, etcdInstalled, makeCertificates } from '../integration/support/etcd-cluster'
 import { temporaryFolder } from '../integration/support/folders'
 import { until } from '../integration/support/until'
 
@@ -153,7 +154,14 @@ test('what the user changes through Quorate is no incident', async () => {
 })
 
 const MEBIBYTE = 'x'.repeat(2 ** 20)
-const ETCD: readonly Disturbance<Watched & { readonly etcd: EtcdTestCluster }>[] = [
+const ETCD: readonly Disturbance<Watched & { readonly etcd: EtcdTestCluster; readonly isolate: (name: string | null) => void }>[] = [
+  { name: 'a partition', cause: 'partition', alerts: ['members-disagree'], begin: ({ isolate, leader }) => isolate(leader), end: ({ isolate }) => isolate(null) },
+  {
+    name: 'a flapping link', cause: 'partition', alerts: ['members-disagree'], begin: ({ isolate }) => isolate('n1'),
+    meanwhile: async (stage) => {
+      for (const name of [null, 'n1', null, 'n1', null]) await heardUntil(stage, Date.now() + 4_000).then(() => stage.isolate(name))
+    },
+  },
   { name: 'a kill', cause: 'refused', alerts: ['node-failed'], begin: ({ etcd, leader }) => etcd.kill(leader), end: ({ etcd, leader }) => etcd.restart(leader) },
   { name: 'a hang', cause: 'silent', alerts: ['node-failed'], begin: ({ etcd, leader }) => etcd.signal(leader, 'SIGSTOP'), end: ({ etcd, leader }) => etcd.signal(leader, 'SIGCONT') },
   { name: 'a leader steps down', cause: 'stepped-down', alerts: [], begin: (stage) => stage.etcd.ctl(['move-leader', follower(stage)]) },
@@ -170,12 +178,29 @@ const ETCD: readonly Disturbance<Watched & { readonly etcd: EtcdTestCluster }>[]
 
 describe.skipIf(!etcdInstalled())('etcd', () => {
   test.each(ETCD)('$name', async (disturbance) => {
-    const etcd = await EtcdTestCluster.start({ quotaBytes: 4 * 2 ** 20 })
+    let network: ChildProcess | undefined
+    const host = '127.0.0.2'
+    const open = (ports: readonly number[]): void => void (network = spawn(process.execPath, [path.join(import.meta.dirname, 'etcd-network.mjs'), host, ...ports.map(String)]))
+    onTestFinished(() => void network?.kill())
+    const etcd = await EtcdTestCluster.start({ quotaBytes: 4 * 2 ** 20, peersThrough: { host, open } })
     onTestFinished(() => etcd.close())
     const { client } = await startConsole()
     const { id: clusterId } = value(await client.call('engines.attach', { name: 'orders', target: { endpoints: etcd.endpoints, tls: null, auth: null } }))
     const derivation = await untilState(client, clusterId, 'quorate')
     const [{ nodes }, leaderId] = [derivation.topology, leaderOf(derivation)]
-    await expectOneIncident({ client, clusterId, etcd, leader: nodes.find(({ id }) => id === leaderId)?.name ?? '', others: nodes.flatMap(({ id }) => (id === leaderId ? [] : [id])) }, disturbance)
+    const isolate = (name: string | null): void => void network?.stdin?.write(name === null ? '\n' : `${nodes.find((each) => each.name === name)?.id} ${etcd.member(name).peerPort}\n`)
+    await expectOneIncident({ client, clusterId, etcd, isolate, leader: nodes.find(({ id }) => id === leaderId)?.name ?? '', others: nodes.flatMap(({ id }) => (id === leaderId ? [] : [id])) }, disturbance)
+  })
+
+  test('a certificate about to expire', async () => {
+    const tls = makeCertificates(temporaryFolder(), { serverDays: 1 })
+    const etcd = await EtcdTestCluster.start({ tls })
+    onTestFinished(() => etcd.close())
+    const { client } = await startConsole()
+    const [ca, certificate, key] = [readFileSync(tls.ca, 'utf8'), readFileSync(tls.clientCertificate, 'utf8'), readFileSync(tls.clientKey, 'utf8')]
+    const { id: clusterId } = value(await client.call('engines.attach', { name: 'orders', target: { endpoints: etcd.endpoints, tls: { ca, certificate, key, serverName: null }, auth: null } }))
+    const stage = { client, clusterId, leader: '', others: [] }
+    await heardUntil(stage, Date.now() + WITHIN_MS)
+    expect(await incidentsOf(stage)).toMatchObject([{ cause: 'certificate-expiry', nodeIds: { length: 3 } }])
   })
 })

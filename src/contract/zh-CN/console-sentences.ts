@@ -78,6 +78,7 @@ export default {
   'incident.repeats': '共发生 {count} 次。',
   'incident.outage': '写入曾经中断。',
   'incident.found-leaderless': '发现集群没有领导者。',
+  'incident.left-out': '{names} 似乎被隔离：仍有应答，但收不到领导者的消息。',
   'incident.flaps': '连接时断时续，共 {count} 次。',
   'incident.leaderless': '目前没有领导者。',
   'incident.took-over': '{leader} 在{fenceKey} {fence} 接任。',

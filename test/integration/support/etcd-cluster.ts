@@ -25,6 +25,8 @@ export interface EtcdOptions {
   readonly quotaBytes?: number
   /** The name by which members tell clients to reach them; left out: the address that they listen on. */
   readonly advertisedHost?: string
+  /** Members reach each other at the same ports of this host, where `open` has to make something listen. */
+  readonly peersThrough?: { readonly host: string; open(ports: readonly number[]): void }
 }
 
 export interface EtcdMemberProcess {
@@ -66,6 +68,7 @@ export class EtcdTestCluster {
     const count = options.members ?? 3
     const ports = await freePorts(count * 2)
     for (let i = 0; i < count; i += 1) cluster.#add(`n${String(i + 1)}`, ports[i * 2] ?? 0, ports[i * 2 + 1] ?? 0)
+    options.peersThrough?.open(cluster.members.map(({ peerPort }) => peerPort))
     for (const member of cluster.members) cluster.spawn(member, 'new')
     try {
       await cluster.ready()
@@ -95,12 +98,12 @@ export class EtcdTestCluster {
     const scheme = this.options.tls === undefined ? 'http' : 'https'
     const client = `${scheme}://${member.endpoint}`
     const advertised = this.options.advertisedHost === undefined ? client : `${scheme}://${this.options.advertisedHost}:${String(member.clientPort)}`
-    const peer = (each: EtcdMemberProcess): string => `http://127.0.0.1:${String(each.peerPort)}`
+    const peer = (each: EtcdMemberProcess, host = this.options.peersThrough?.host ?? '127.0.0.1'): string => `http://${host}:${String(each.peerPort)}`
     const tls = this.options.tls
     const log = fs.openSync(path.join(this.directory, `${member.name}.log`), 'a')
     const child = spawn(ETCD, [
       '--name', member.name, '--data-dir', member.directory,
-      '--listen-client-urls', client, '--advertise-client-urls', advertised, '--listen-peer-urls', peer(member), '--initial-advertise-peer-urls',
+      '--listen-client-urls', client, '--advertise-client-urls', advertised, '--listen-peer-urls', peer(member, '127.0.0.1'), '--initial-advertise-peer-urls',
       peer(member),
       '--initial-cluster', this.members.map((each) => `${each.name}=${peer(each)}`).join(','), '--initial-cluster-state', state,
       '--initial-cluster-token', this.#token, '--heartbeat-interval', '50', '--election-timeout', '500', '--logger', 'zap',

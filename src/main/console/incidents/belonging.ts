@@ -64,7 +64,7 @@ const knows = ({ kept }: Holder, { key }: Sign): boolean => kept.keys.includes(k
 /** A link continues its last incident. Anything else does so from its third failure on: twice may be chance. */
 function repeated(holders: readonly Holder[], sign: Sign): Holder | undefined {
   const ended = holders.filter((each) => each.kept.untilMs !== null && knows(each, sign) && each.kept.head.family === sign.family && each.kept.faultIds.length > 0 === (sign.faultId !== undefined))
-  if (sign.family === 'network') return ended.at(-1)
+  if (sign.family === 'network') return ended.findLast((each) => isAbout(each, sign.nodeIds))
   const alike = ended.filter(({ kept }) => sign.faultId === undefined && kept.head.cause === sign.cause)
   return alike.reduce((sum, { kept }) => sum + kept.times, 1) >= INCIDENT_LIMITS.flapsSure ? alike.at(-1) : undefined
 }
@@ -73,7 +73,9 @@ function repeated(holders: readonly Holder[], sign: Sign): Holder | undefined {
 function holderOfEffect(open: readonly Holder[], sign: Sign): Holder | undefined {
   const fitting = open.filter((each) => knows(each, sign) || explains(each, sign))
   const isCredible = ({ kept }: Holder): boolean => !kept.isDraft || kept.head.family === 'planned' || Math.abs(kept.sinceMs - sign.sinceMs) <= INCIDENT_LIMITS.togetherMs
-  return fitting.findLast((each) => isLeaderless(each) || (hasCause(each) && isCredible(each)) || (!sign.alert && knows(each, sign)))
+  // A link that fails again explains the election that was noticed before it.
+  const again = fitting.findLast((each) => each.kept.times > 1 && hasCause(each) && isAbout(each, sign.nodeIds))
+  return again ?? fitting.findLast((each) => isLeaderless(each) || (hasCause(each) && isCredible(each)) || (!sign.alert && knows(each, sign)))
     ?? fitting.findLast(({ kept }) => !kept.isDraft) ?? fitting.at(-1)
 }
 
@@ -86,5 +88,5 @@ export function holderOf(holders: readonly Holder[], sign: Sign): Holder | undef
   // An incident whose cause is over hands on what a lasting cause explains as well.
   const own = fitting.filter((each) => hasCause(each) || (knows(each, sign) && each.kept.head.cause === sign.cause && each.kept.wellSinceMs === null && !each.kept.isDraft))
   const best = own.length > 0 ? own : fitting
-  return best.findLast((each) => knows(each, sign)) ?? best.findLast(({ kept }) => !kept.isDraft) ?? best.at(-1) ?? repeated(holders, sign)
+  return best.findLast((each) => knows(each, sign)) ?? best.findLast(({ kept }) => !kept.isDraft) ?? repeated(holders.filter(({ kept }) => !kept.isDraft || best.length === 0), sign) ?? best.at(-1)
 }

@@ -49,16 +49,17 @@ export class Book {
     this.plannedAtMs = atMs
   }
 
-  /** Charges the newest disturbance with what the load has met. */
+  /** Charges the newest disturbance with what the load has met, and each draft: any of them may turn out to be the cause. */
   counted({ waited, writesWaited, writesFailed, errors, unknownOutcomes }: LoadSample): void {
     const open = this.open().filter((each) => disturbs(each) || each.kept.head.family === 'disk')
-    const cost = (open.findLast(({ kept }) => !kept.isDraft) ?? open.at(-1))?.kept.cost
-    if (cost === undefined) return
-    const sum = (cost.requests ??= { waited: 0, failed: 0, writesWaited: 0, writesFailed: 0 })
-    sum.waited += waited
-    sum.failed += errors + unknownOutcomes
-    sum.writesWaited += writesWaited
-    sum.writesFailed += writesFailed
+    const newest = open.findLast(({ kept }) => !kept.isDraft)
+    for (const { kept: { cost } } of open.filter((each) => each === newest || each.kept.isDraft)) {
+      const sum = (cost.requests ??= { waited: 0, failed: 0, writesWaited: 0, writesFailed: 0 })
+      sum.waited += waited
+      sum.failed += errors + unknownOutcomes
+      sum.writesWaited += writesWaited
+      sum.writesFailed += writesFailed
+    }
   }
 
   step(scene: Scene): void {
@@ -148,7 +149,9 @@ export class Book {
     if (note(kept.keys, `${sign.key}:filled`)) {
       kept.cost.leaderlessSinceMs = sinceMs
       endVacancy(kept, vacancy.filled.atMs)
-      kept.outcome = outcomeOf(scene, vacancy.from, vacancy.filled.by, Math.round(vacancy.filled.atMs - sinceMs))
+      const [{ by }, afterMs] = [vacancy.filled, Math.round(vacancy.filled.atMs - sinceMs)]
+      // A member that returns may force an election that changes nothing.
+      if (kept.outcome === null || by.leaderId !== vacancy.from?.leaderId || afterMs >= LIMITS.needMs) kept.outcome = outcomeOf(scene, vacancy.from, by, afterMs)
     }
     // It is over, and stays only to wait for its cause.
     holder.signs.splice(-1, 1, { ...sign, isPresent: false, isSure: sign.isSure || (!vacancy.isPlanned && kept.counts.election > 1) })

@@ -7,6 +7,8 @@ export const INCIDENT_LIMITS = {
   causeWaitMs: 3_000,
   /** A shorter silence of a leader is the time between two heartbeats. */
   missedAfterMs: 150,
+  /** After this long every member that is connected has been heard naming a new leader. */
+  newsMs: 1_200,
   /** An incident ends after this long without a sign. The last sample of the load arrives meanwhile. */
   calmMs: 1_500,
   /** A link that fails again within this time continues its incident. */

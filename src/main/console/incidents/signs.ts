@@ -91,6 +91,12 @@ function memberSign(scene: Scene, sign: Sign, nodeId: string): Sign {
   return said?.reachability === 'timeout' ? as('silent', sign.isSure) : sign
 }
 
+/** Where members measure no links, a partition shows only as members that answer and do not follow. */
+const isLeftOut = ({ moment }: Scene, { nodeIds }: Sign): boolean => nodeIds.length > 0 && moment.observations.every(({ links }) => links.length === 0)
+
+/** Each leader change has had its own incident, and members disagree for a moment after each. */
+const isSign = ({ moment }: Scene, { code, sinceMs }: AlertState): boolean => code !== 'leader-changes' && (code !== 'members-disagree' || moment.atMs - sinceMs >= INCIDENT_LIMITS.newsMs)
+
 function alertSign(scene: Scene, alert: AlertState): Sign {
   const { code, issueKey: key, nodeId, peerId, sentence, sinceMs, advice } = alert
   const issue = scene.derivation.issues.find((each) => each.key === key)
@@ -101,12 +107,15 @@ function alertSign(scene: Scene, alert: AlertState): Sign {
     cause: isFull ? 'disk-full' : key.startsWith(PARTITION) ? 'partition' : code,
     nodeIds: [...(onHost ?? issue?.nodeIds ?? [nodeId, peerId].filter((id) => id !== null))], isSure: alert.phase === 'firing', isPresent: issue !== undefined,
   }
+  if (code === 'members-disagree' && isLeftOut(scene, sign)) {
+    return { ...sign, family: 'network', cause: 'partition', sentence: words('incident.left-out', named(scene, sign.nodeIds)), likelyCause: 'cause.network-cut-both', advice: 'advice.check-network' }
+  }
   return code === 'node-failed' && nodeId !== null ? memberSign(scene, sign, nodeId) : sign
 }
 
-/** Causes before effects. The alert of frequent leader changes is left out: each of those changes has had its incident. */
+/** Causes before effects. */
 export function signsOf(scene: Scene): Sign[] {
-  const alerts = scene.alerts.filter(({ code }) => code !== 'leader-changes').map((alert) => alertSign(scene, alert))
+  const alerts = scene.alerts.filter((alert) => isSign(scene, alert)).map((alert) => alertSign(scene, alert))
   return [...faultSigns(scene), ...alerts.sort((one, other) => FAMILIES.indexOf(one.family) - FAMILIES.indexOf(other.family))]
 }
 
