@@ -45,7 +45,7 @@ function sharesCause(holder: Holder, sign: Sign): boolean {
   // The others miss a member that hangs before the console does.
   if (head.family === 'network' && sign.family === 'member') return isSameMember && isTogether && faultIds.length === 0
   if (head.family !== sign.family) return isSameMember && head.cause === 'disk-full' && sign.cause === 'ended'
-  if (sign.family === 'other') return head.cause === sign.cause && isTogether
+  if (sign.family === 'other') return head.sentence.key === sign.sentence.key && isTogether
   if (sign.cause === 'partition' && faultIds.length === 0 && sign.sinceMs - struckAtMs > INCIDENT_LIMITS.aftermathMs) return false
   return SHARED.includes(sign.family) || isSameMember || (isTogether && faultIds.length === 0)
 }
