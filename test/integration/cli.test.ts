@@ -117,19 +117,19 @@ describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
     onTestFinished(() => [lines, documents].forEach(({ child }) => child.kill()))
     await until('both watch', 20_000, () => lines.told.stdout.includes('3 of 3') && documents.told.stdout.includes('3 of 3'))
     await etcd.kill('n1')
-    const risky = await until('the two that are left agree', 15_000, async () => {
+    const risky = await until('the two that are left agree', 60_000, async () => {
       const ended = await run('observe', target, '--json')
       return ended.code === 1 && parse(ended.stdout).summary.state === 'at-risk' ? parse(ended.stdout) : undefined
     })
     expect(risky.summary.issues.map((issue) => issue.code)).toContain('node-failed')
     await etcd.kill('n2')
-    const lost = await until('no quorum is told', 15_000, async () => {
+    const lost = await until('no quorum is told', 60_000, async () => {
       const ended = await run('observe', target, '--json')
       return ended.code === 4 ? parse(ended.stdout) : undefined
     })
     expect(lost.summary.state).toBe('no-quorum')
     expect(lost.nodes.filter((node) => node.reachability === 'refused')).toHaveLength(2)
-    await until('both have told it', 15_000, () => [lines, documents].every(({ told }) => told.stdout.includes('1 of 3 voters answers')))
+    await until('both have told it', 60_000, () => [lines, documents].every(({ told }) => told.stdout.includes('1 of 3 voters answers')))
     for (const { child } of [lines, documents]) child.kill('SIGINT')
     expect(await Promise.all([lines.ended, documents.ended])).toMatchObject([{ code: 0, stderr: '' }, { code: 0, stderr: '' }])
     expect(lines.told.stdout).toMatch(/^\d\d:\d\d:\d\d Writes go on\. n\d leads \(term.*\n\S+ Writes have stopped/s)

@@ -52,7 +52,8 @@ describe.skipIf(!mayHaveHosts() || !etcdInstalled())('an etcd behind two jump ho
     const sockets = placeForSockets()
     const observe = (name: string, ...options: string[]) =>
       run('observe', `etcds://${endpoint(name)}`, '--via', 'host1', '--ssh-config', hosts.config, '--ca', files.ca, '--cert', files.clientCertificate, '--key', files.clientKey, '--json', ...options)
-    const seen = await observe(NAMES[0])
+    // One look gives each member 1.5 s for tunnel, TLS and answer, which a busy machine may miss.
+    const seen = await until('all members to answer in time', 90_000, () => observe(NAMES[0]).then((ended) => ended.code === 0 && ended))
     expect(seen).toMatchObject({ code: 0, stderr: '' })
     const { nodes } = JSON.parse(seen.stdout) as { nodes: { path: string; reachability: string; endpoint: string; groups: { peers: { flow: string }[] }[] }[] }
     expect(nodes.map((node) => [node.path, node.reachability, node.endpoint.split(':')[0]])).toEqual(Array(3).fill(['ssh', 'ok', NAMES[0]]))

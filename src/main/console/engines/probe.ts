@@ -16,10 +16,12 @@ interface EndpointReport {
 }
 
 async function probeEndpoint(engine: Engine, endpoint: string, access: Access): Promise<EndpointReport> {
+  // Loading takes seconds on a busy machine, and is no fault of the member.
+  const driver = await engine.driver()
   const deadlineMs = Date.now() + PROBE_TIMEOUT_MS
   const { steps, trouble, greeting } = await examineTransport(engine, endpoint, access, PROBE_TIMEOUT_MS)
   if (trouble !== null) return { endpoint, steps, outcome: { ok: false, trouble } }
-  const examined = await (await engine.driver()).examine(endpoint, access, greeting, deadlineMs)
+  const examined = await driver.examine(endpoint, access, greeting, deadlineMs)
   return { endpoint, steps: [...steps, ...examined.steps], outcome: examined.outcome }
 }
 
