@@ -54,6 +54,16 @@ export interface Incident {
   readonly isSilenced: boolean
 }
 
+/** An incident needs somebody (`critical`), or one that did is over. In the user's language. */
+export interface IncidentNotification {
+  readonly title: string
+  readonly body: string
+  readonly clusterId: string
+  readonly incidentId: string
+  readonly critical: boolean
+}
+
+const NOTIFICATIONS_QUEUED_MAX = 32
 export const INCIDENTS_LISTED_MAX = 1_000
 
 export const incidentsContract = {
@@ -64,4 +74,6 @@ export const incidentsContract = {
   ),
   /** Of all clusters: first each open incident, then each one that begins, changes or ends. */
   'incidents.watch': stream<Incident>()(v.object({}), { policy: 'coalesce', itemsMax: INCIDENTS_LISTED_MAX }),
+  /** Each notification from now on, for a browser to show. */
+  'incidents.notifications': stream<IncidentNotification>()(v.object({}), { policy: 'drop-oldest', itemsMax: NOTIFICATIONS_QUEUED_MAX }),
 } as const

@@ -4,11 +4,12 @@ import type { ClusterInfo } from '../../contract/clusters'
 import type { AlertState, healthContract } from '../../contract/health'
 import type { historyContract } from '../../contract/history'
 import { HOSTS_HISTORY } from '../../contract/hosts'
-import type { Incident, incidentsContract } from '../../contract/incidents'
+import type { Incident, IncidentNotification, incidentsContract } from '../../contract/incidents'
 import type { LoadSample } from '../../contract/load'
 import { isUnderWay } from '../../contract/operations'
 import type { silencesContract } from '../../contract/silences'
 import type { Settings } from '../../contract/system'
+import { ok } from '../../core/base'
 import { shareOf, type HostFigures } from '../../core/host'
 import { isUnknown, type Measured } from '../../core/observation'
 import { samplesOfLag, withHostIssues, type HostWord, type Sample, type Sentence } from '../../core/observe'
@@ -57,6 +58,7 @@ export class Recorder {
   private readonly backfill: Backfill | null
   /** The latest of each cluster. */
   private readonly sentences = new Map<string, Sentence>()
+  private readonly browsers = new Set<{ push(notification: IncidentNotification): void }>()
   private noticeIds: readonly string[] = []
 
   constructor(given: RecorderOptions) {
@@ -72,7 +74,13 @@ export class Recorder {
       onTransition: (alert, kind) => this.event(alertEvent(alert, kind, given.options.nowMs())),
     })
     this.incidents = this.openIncidents()
-    this.handlers = { ...historyHandlers(this.history), ...this.health.handlers, ...this.incidents.handlers }
+    this.handlers = {
+      ...historyHandlers(this.history), ...this.health.handlers, ...this.incidents.handlers,
+      'incidents.notifications': (_input, sink) => {
+        this.browsers.add(sink)
+        return ok(() => void this.browsers.delete(sink))
+      },
+    }
     this.receivers = this.openReceivers()
     this.history?.setRetention(given.settings().retentionDays)
     this.history?.onStatus(() => this.tellStatus())
@@ -185,7 +193,9 @@ export class Recorder {
   private notify({ id, clusterId, untilMs }: Incident, sentences: readonly Sentence[]): void {
     const { settings, cluster, options } = this.given
     if (!settings().notifications) return
-    options.notify({ title: cluster(clusterId)?.name ?? clusterId, body: notificationText(sentences, settings().language, options.locale), clusterId, incidentId: id, critical: untilMs === null })
+    const notification = { title: cluster(clusterId)?.name ?? clusterId, body: notificationText(sentences, settings().language, options.locale), clusterId, incidentId: id, critical: untilMs === null }
+    options.notify(notification)
+    for (const browser of this.browsers) browser.push(notification)
   }
 
   /** What keeps history from being recorded stays on screen until it is over; that a file was set aside can be dismissed. */

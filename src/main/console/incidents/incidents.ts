@@ -52,7 +52,7 @@ export class Incidents {
       this.listeners.add(push)
       return ok(() => void this.listeners.delete(push))
     },
-  } satisfies Handlers<typeof incidentsContract>
+  } satisfies Partial<Handlers<typeof incidentsContract>>
 
   list(query: Query): Incident[] {
     const { clusterId, fromMs, toMs, limit } = query

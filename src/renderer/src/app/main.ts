@@ -5,7 +5,7 @@ import '@fontsource-variable/jetbrains-mono/wght.css'
 import '../ui/tokens.css'
 import '../ui/base.css'
 import '../ui/controls.css'
-import { connectConsole, desktopApi } from '../bridge'
+import { connectConsole, desktopApi, notifyInBrowser } from '../bridge'
 import { provideConsole, useTime } from '../composables'
 import App from './App.vue'
 import { paintTheme, recalled } from './appearance'
@@ -30,10 +30,13 @@ async function start(): Promise<void> {
   app.use(createPinia()).use(i18n as unknown as Plugin).use(router)
   reportErrors(app)
   app.mount('#app')
-  desktopApi()?.onShowCluster((clusterId, incident) => {
+  const show = (clusterId: string, incident: string | null): void => {
     useTime().goLive()
     void router.push({ params: { clusterId }, ...(incident === null ? { name: 'topology' } : { name: 'alerts', query: { incident } }) })
-  })
+  }
+  const desktop = desktopApi()
+  if (desktop) desktop.onShowCluster(show)
+  else notifyInBrowser(client, show)
 }
 
 void start()

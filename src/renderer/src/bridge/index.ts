@@ -3,6 +3,7 @@ import { desktopApi, desktopConnector } from './desktop'
 import { loopbackConnector, takeToken } from './loopback'
 
 export { desktopApi, openTextFile } from './desktop'
+export { notifyInBrowser } from './notifications'
 
 /** In development builds `?fake` puts a console made up in the page in the place of the real one. */
 const fakeScene = import.meta.env.DEV || import.meta.env.MODE === 'gallery' ? new URLSearchParams(location.search).get('fake') : null

@@ -195,6 +195,7 @@ function incidentHandlers(world: World): Some {
   return {
     'incidents.list': ({ clusterId, fromMs, toMs, limit }) =>
       ok(all().filter((each) => (clusterId === null || each.clusterId === clusterId) && each.sinceMs <= (toMs ?? Infinity) && (each.untilMs ?? Infinity) >= fromMs).slice(0, limit)),
+    'incidents.notifications': () => ok(() => undefined),
     'incidents.watch': (_input, sink) => {
       const openedMs = Date.now()
       return world.follow(() => all().filter(({ untilMs }) => (untilMs ?? Infinity) >= openedMs).forEach((incident) => sink.push(incident)))

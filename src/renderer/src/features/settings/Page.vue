@@ -4,6 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Settings } from '../../../../contract/system'
 import { useFormat, useSystem, useToasts } from '../../composables'
+import BrowserPermission from '../../composables/system/BrowserPermission.vue'
 import { CopyButton, AgeText, Field, LoadingState, NumberInput, Panel, Segmented, Select, Switch } from '../../ui'
 
 const { t } = useI18n()
@@ -46,6 +47,7 @@ const status = computed(() => system.status)
     <Panel :heading="t('settings.behaviour')">
       <div class="fields">
         <Field inline :label="t('settings.notifications')" :hint="t('settings.notificationsHint')"><Switch v-model="notifications" /></Field>
+        <BrowserPermission />
         <Field inline :label="t('settings.resume')" :hint="t('settings.resumeHint')"><Switch v-model="resume" /></Field>
       </div>
     </Panel>

@@ -55,6 +55,9 @@ export default {
     title: 'Settings', appearance: 'Appearance', theme: 'Theme', themes: { system: 'System', light: 'Light', dark: 'Dark' }, language: 'Language', languages: { system: 'System', en: 'English', 'zh-CN': '简体中文' },
     recording: 'Recording', retention: 'Keep history for', retentionHint: 'Older samples, events and changes are dropped.', days: 'days',
     poll: 'Ask members every', pollHint: 'Each member is asked at its own endpoint at this interval.',
+    browser: {
+      default: 'Notifications need your permission, and this tab must stay open.', denied: 'This browser blocks notifications. Allow them in its settings for this site.', allow: 'Allow notifications',
+    },
     behaviour: 'Behaviour', notifications: 'Desktop notifications', notificationsHint: 'When an incident needs you, and when it is over.', resume: 'Start local clusters again', resumeHint: 'Clusters that ran when Quorate was closed are started with it.',
     about: 'About', version: 'Version', data: 'Data folder', history: 'History', secretStore: 'Secrets', secretStores: { system: 'Secret store of this system', 'memory-only': 'In memory only' }, transport: 'Window', transports: { desktop: 'Desktop', loopback: 'Browser, over loopback' },
     running: 'Running for', noHistory: 'Not being recorded', keys: 'Show all keys', gallery: 'Component gallery', licence: 'MIT licence', saveFailed: 'The setting was not saved',

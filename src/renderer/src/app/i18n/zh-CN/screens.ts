@@ -56,6 +56,7 @@ export default {
     title: '设置', appearance: '外观', theme: '主题', themes: { system: '跟随系统', light: '浅色', dark: '深色' }, language: '语言', languages: { system: '跟随系统', en: 'English', 'zh-CN': '简体中文' },
     recording: '记录', retention: '历史保留', retentionHint: '更早的样本、事件和变更会被删除。', days: '天',
     poll: '询问成员的间隔', pollHint: '每个成员按此间隔在其自己的端点上被询问。',
+    browser: { default: '通知需要你的许可，且此标签页须保持打开。', denied: '此浏览器已阻止通知。请在它的网站设置中允许。', allow: '允许通知' },
     behaviour: '行为', notifications: '桌面通知', notificationsHint: '事故需要你处理时，以及它结束时。', resume: '重新启动本地集群', resumeHint: '关闭 Quorate 时正在运行的集群会随之启动。',
     about: '关于', version: '版本', data: '数据目录', history: '历史', secretStore: '密钥', secretStores: { system: '本系统的密钥存储', 'memory-only': '仅保存在内存中' }, transport: '窗口', transports: { desktop: '桌面', loopback: '浏览器（回环地址）' },
     running: '已运行', noHistory: '未在记录', keys: '显示全部快捷键', gallery: '组件陈列', licence: 'MIT 许可证', saveFailed: '设置未能保存',
