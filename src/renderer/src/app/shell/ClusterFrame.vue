@@ -13,7 +13,7 @@ import ErrorBoundary from './ErrorBoundary.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const STALE_AFTER_MS = 10_000
-const TONES = { 'needs-you': 'lost', watch: 'risk', well: 'ok' } as const
+const TONES = { 'needs-you': 'lost', watch: 'risk', well: 'ok', silenced: 'unknown' } as const
 const { t } = useI18n()
 const router = useRouter()
 const clusters = useClusters()
@@ -23,8 +23,9 @@ const ranking = useRanking()
 const cluster = computed(() => clusters.byId(props.clusterId))
 const status = computed(() => ranking.statusOf(props.clusterId))
 const { moment } = useClusterMoment(() => props.clusterId)
+const isSilenced = computed(() => status.value !== null && status.value.need !== 'well' && ranking.isSilenced(props.clusterId))
 /** Of a cluster that is stopped, starting or not known, the sentence says all. */
-const need = computed(() => (status.value && ['quorate', 'at-risk', 'no-quorum'].includes(status.value.state) ? status.value.need : null))
+const need = computed(() => (isSilenced.value ? 'silenced' : status.value && ['quorate', 'at-risk', 'no-quorum'].includes(status.value.state) ? status.value.need : null))
 const heardAtMs = computed(() => Math.max(0, ...(moment.value?.observations.map((observation) => observation.atMs) ?? [])))
 const stale = computed(() => heardAtMs.value > 0 && time.atMs - heardAtMs.value > STALE_AFTER_MS && status.value?.state !== 'stopped' && status.value?.state !== 'behind')
 const open = computed(() => incidents.countOf(props.clusterId))
@@ -45,7 +46,7 @@ const tabs = computed(() => pagesOf(cluster.value))
         <ClusterMenu :cluster="cluster" />
       </div>
       <p class="state" role="status" aria-live="polite" aria-atomic="true">
-        <NeedMark :need="status?.need ?? 'watch'" :state="status?.state ?? 'unknown'" :size-px="16" />
+        <NeedMark :need="status?.need ?? 'watch'" :state="status?.state ?? 'unknown'" :is-silenced="isSilenced" :size-px="16" />
         <Badge v-if="need" class="need" :tone="TONES[need]">{{ t(`overview.needs.${need}`) }}</Badge>
         <StateSentence :sentence="status?.sentence" />
       </p>

@@ -9,20 +9,22 @@ import { useIncidents } from '../incidents/incidents'
 import { isOpenAt } from '../incidents/model'
 import { useMoments } from '../moments/moments'
 import { useTime } from '../time/time'
-import { steady, worstFirst, type Ranked, type SteadyRank } from './model'
+import { sectionOf, steady, worstFirst, type Rank, type Ranked, type SteadyRank } from './model'
 
 export type Status = Pick<ClusterDerivation, 'state' | 'need' | 'sentence'>
+const rankOf = (status: Status | null): Rank => ({ need: status?.need ?? 'watch', hasNoQuorum: status?.state === 'no-quorum', isStopped: status?.state === 'stopped' })
 
 /** All clusters at the moment of the time bar: worst first, then in the user's order. */
 export const useRanking = defineStore('ranking', () => {
   const [clusters, moments, time, alerts, silences, incidents] = [useClusters(), useMoments(), useTime(), useAlerts(), useSilences(), useIncidents()]
   const firing = computed(() => Map.groupBy((time.isLive ? (alerts.active ?? []) : []).filter(({ phase }) => phase === 'firing'), ({ clusterId }) => clusterId))
 
-  /** What the members say, and what only their hosts know. Null until something is known. */
+  /** What the members say, and what only their hosts know. A cluster with an open incident is not well. Null until something is known. */
   function statusOf(clusterId: string): Status | null {
     const found = moments.derivationOf(clusterId).value
     const ofHost = firing.value.get(clusterId)?.find(({ code }) => code.startsWith('host-'))
-    if (found?.need !== 'well' || found.state !== 'quorate' || ofHost === undefined) return found
+    if (found?.need !== 'well' || found.state !== 'quorate') return found
+    if (ofHost === undefined) return incidents.of(clusterId).some((each) => isOpenAt(each, time.viewMs)) ? { state: found.state, need: 'watch', sentence: found.sentence } : found
     return { state: found.state, need: 'watch', sentence: { ...found.sentence, rest: (found.sentence.rest ?? []).toSpliced(1, 0, ofHost.sentence) } }
   }
   function isSilenced(clusterId: string): boolean {
@@ -39,14 +41,14 @@ export const useRanking = defineStore('ranking', () => {
     ranks.value = new Map((clusters.list ?? []).flatMap(({ id }) => {
       const status = statusOf(id)
       const known = viewMs === null && wasMs === null ? ranks.value.get(id) : undefined
-      return status === null ? [] : [[id, steady(known, { need: status.need, hasNoQuorum: status.state === 'no-quorum' }, time.nowMs)]]
+      return status === null ? [] : [[id, steady(known, rankOf(status), time.nowMs)]]
     }))
   }, { immediate: true })
 
   const ranked = computed(() => (clusters.list ?? []).map((cluster): Ranked => {
-    const { need, hasNoQuorum } = ranks.value.get(cluster.id) ?? { need: statusOf(cluster.id)?.need ?? 'watch', hasNoQuorum: statusOf(cluster.id)?.state === 'no-quorum' }
-    return { cluster, need, hasNoQuorum, isSilenced: need !== 'well' && isSilenced(cluster.id) }
+    const rank = ranks.value.get(cluster.id) ?? rankOf(statusOf(cluster.id))
+    return { ...rank, cluster, isSilenced: rank.need !== 'well' && isSilenced(cluster.id) }
   }).sort(worstFirst))
-  const countOf = (need: Need): number => ranked.value.filter((each) => each.need === need && !each.isSilenced).length
-  return { ranked, statusOf, countOf }
+  const countOf = (need: Need): number => ranked.value.filter((each) => sectionOf(each) === need).length
+  return { ranked, statusOf, isSilenced, countOf }
 })

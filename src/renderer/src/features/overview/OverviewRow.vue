@@ -2,9 +2,10 @@
 /** One cluster in the overview. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { BellOff } from 'lucide-vue-next'
 import { isUnknown, unknown, type Measured } from '../../../../core/observation'
 import { useClusterMoment, useDerivation, useFormat, useIncidents, useRanking, useSentence } from '../../composables'
-import type { Ranked } from '../../composables/ranking/model'
+import { sectionOf, type Ranked } from '../../composables/ranking/model'
 import NeedMark from '../../composables/ranking/NeedMark.vue'
 import StateSentence from '../../composables/ranking/StateSentence.vue'
 import ClusterStrip from './ClusterStrip.vue'
@@ -31,8 +32,9 @@ const margin = computed(() => {
   if (canLose >= 0) return t('overview.marginOf', { n: canLose, built: voters - needed })
   return answering < needed ? t('overview.short', { n: needed - answering }) : t('overview.noLeader')
 })
-const count = computed(() => incidents.of(cluster.value.id)
-  .filter(({ sinceMs, untilMs, isSilenced }) => !isSilenced && sinceMs <= props.axis.toMs && (untilMs ?? Infinity) > props.axis.toMs - 24 * HOUR_MS).length)
+const ofDay = computed(() => incidents.of(cluster.value.id).filter(({ sinceMs, untilMs }) => sinceMs <= props.axis.toMs && (untilMs ?? Infinity) > props.axis.toMs - 24 * HOUR_MS))
+const count = computed(() => ofDay.value.filter(({ isSilenced }) => !isSilenced).length)
+const silenced = computed(() => ofDay.value.length - count.value)
 </script>
 
 <template>
@@ -43,7 +45,7 @@ const count = computed(() => incidents.of(cluster.value.id)
         <span class="clipped" :title="cluster.name">
           <span class="name">{{ cluster.name }}</span> <small>{{ [cluster.critical && t('overview.critical'), cluster.engine, cluster.group].filter(Boolean).join(' · ') }}</small>
         </span>
-        <span class="visually-hidden">{{ t(`overview.needs.${ranked.isSilenced ? 'silenced' : ranked.need}`) }}</span>
+        <span class="visually-hidden">{{ t(`overview.needs.${sectionOf(ranked)}`) }}</span>
       </div>
     </th>
     <td><StateSentence class="clipped now" :sentence="status?.sentence" :title="status && tell(status.sentence)" /></td>
@@ -52,7 +54,10 @@ const count = computed(() => incidents.of(cluster.value.id)
     <FigureCell data-leaves="second" :value="typeset(figures.requests)" />
     <FigureCell data-leaves="first" :value="typeset(figures.commit, 1)" />
     <FigureCell data-leaves="first" :value="typeset(figures.lag)" />
-    <td class="end" data-leaves="first" :class="{ faint: count === 0 }">{{ count }}</td>
+    <td class="end" data-leaves="first" :class="{ faint: count === 0 }">
+      {{ count }}
+      <small v-if="silenced > 0" class="quiet" :title="t('overview.needs.silenced')">+{{ silenced }}<BellOff :size="11" role="img" :aria-label="t('overview.needs.silenced')" /></small>
+    </td>
   </tr>
 </template>
 
@@ -72,5 +77,6 @@ small { color: var(--text-3); font-size: var(--text-s); }
 /* On one line, what is wrong goes before who leads. The title and screen readers have both. */
 .row:not(.tall, .well) .now :deep(.second) { position: absolute; width: 1px; overflow: hidden; clip-path: inset(50%); }
 .needs-you:not(.quorate) .margin { color: var(--state-lost); }
+.row .quiet { display: inline-flex; align-items: center; gap: 2px; }
 .behind .end { color: var(--text-3); }
 </style>

@@ -5,12 +5,17 @@ import { changesBetween, figuresOf, linesOf, type Order } from './model'
 import { STOPPED, stretchesOf } from './strip'
 
 const ranked = (name: string, need: Need, group: string | null = null): Ranked =>
-  ({ need, hasNoQuorum: false, isSilenced: false, cluster: { id: name, name, kind: 'sandbox', isManaged: true, engine: 'Raft', critical: false, group, createdAtMs: 0, paused: false } })
+  ({ need, hasNoQuorum: false, isSilenced: false, isStopped: false, cluster: { id: name, name, kind: 'sandbox', isManaged: true, engine: 'Raft', critical: false, group, createdAtMs: 0, paused: false } })
 const all = [ranked('a10', 'well', 'eu'), ranked('a2', 'well'), ranked('b', 'watch'), ranked('c', 'needs-you', 'eu')]
 
 it.each<[Order, string, string]>([
   ['need', '', '# needs-you,c,# watch,b,# well,a2,a10'], ['group', '', '# eu,c,a10,# ,b,a2'], ['name', '', 'a2,a10,b,c'], ['name', ' EU raft', 'a10,c'],
 ])('lays out by %s with the filter "%s"', (order, text, keys) => expect(linesOf(all, order, text).map(({ key }) => key).join()).toBe(keys))
+
+it('lists a silenced cluster and a stopped one apart from the three needs', () => {
+  const more = [{ ...ranked('off', 'well'), isStopped: true }, { ...ranked('quiet', 'needs-you'), isSilenced: true }, ...all]
+  expect(linesOf(more, 'need', '').map(({ key }) => key).join()).toBe('# needs-you,c,# watch,b,# silenced,quiet,# well,a2,a10,# stopped,off')
+})
 
 it('counts the clusters that changed, not those that they push aside', () => {
   expect(changesBetween(linesOf(all, 'need', ''), linesOf(all.with(0, ranked('a10', 'needs-you')), 'need', ''))).toBe(1)
@@ -18,7 +23,7 @@ it('counts the clusters that changed, not those that they push aside', () => {
 
 it('changes a rank for trouble that lasts, not for one slow answer', () => {
   let rank: SteadyRank | undefined
-  const shown = (['well', 'watch', 'well', 'watch', 'needs-you', 'needs-you'] as const).map((need, second) => (rank = steady(rank, { need, hasNoQuorum: false }, second * 1_000)).need)
+  const shown = (['well', 'watch', 'well', 'watch', 'needs-you', 'needs-you'] as const).map((need, second) => (rank = steady(rank, { need, hasNoQuorum: false, isStopped: false }, second * 1_000)).need)
   expect(shown).toEqual(['well', 'well', 'well', 'well', 'well', 'needs-you'])
 })
 

@@ -1,7 +1,7 @@
 /** The lines of the overview, and the figures in them. Pure. */
 import { isUnknown, unknown, vitalOf, type ClusterMoment, type Measured, type VitalName } from '../../../../core/observation'
-import type { ClusterDerivation, Need } from '../../../../core/observe'
-import { worstFirst, type Ranked } from '../../composables/ranking/model'
+import type { ClusterDerivation } from '../../../../core/observe'
+import { sectionOf, worstFirst, type Ranked, type Section } from '../../composables/ranking/model'
 
 export const ORDERS = ['need', 'group', 'name'] as const
 export type Order = (typeof ORDERS)[number]
@@ -9,7 +9,7 @@ export type Order = (typeof ORDERS)[number]
 /** Size is the ranking. */
 const HEIGHTS_PX = { heading: 23, tall: 44, middle: 27, low: 20.5 } as const
 export type Size = keyof typeof HEIGHTS_PX
-const SIZES: Readonly<Record<Need, Size>> = { 'needs-you': 'tall', watch: 'middle', well: 'low' }
+const SIZES: Readonly<Record<Section, Size>> = { 'needs-you': 'tall', watch: 'middle', silenced: 'middle', well: 'low', stopped: 'low' }
 /** Up to this many clusters there is room for tall rows throughout. */
 export const FEW_MAX = 10
 
@@ -33,13 +33,13 @@ export function linesOf(ranked: readonly Ranked[], order: Order, text: string): 
   fitting.sort((one, other) => (order === 'name' ? 0 : worstFirst(one, other)) || names.compare(one.cluster.name, other.cluster.name))
   const lines: Line[] = []
   let topPx = 0
-  for (const [section, rows] of Map.groupBy(fitting, ({ need, cluster }) => ({ need, group: cluster.group ?? '', name: '' })[order])) {
+  for (const [section, rows] of Map.groupBy(fitting, (row) => ({ need: sectionOf(row), group: row.cluster.group ?? '', name: '' })[order])) {
     const add = (key: string, size: Size): void => {
       lines.push({ key, size, section, count: rows.length, topPx, heightPx: HEIGHTS_PX[size] })
       topPx += HEIGHTS_PX[size]
     }
     if (order !== 'name') add(`# ${section}`, 'heading')
-    for (const { cluster, need } of rows) add(cluster.id, ranked.length <= FEW_MAX ? 'tall' : SIZES[need])
+    for (const row of rows) add(row.cluster.id, ranked.length <= FEW_MAX ? 'tall' : SIZES[sectionOf(row)])
   }
   return lines
 }

@@ -2,8 +2,8 @@ export default {
   overview: {
     title: 'Overview', filter: 'Filter clusters', clear: 'Clear the filter', nothingFits: 'No cluster fits this filter.', table: 'All clusters', loading: 'Waiting for the console',
     order: 'Order', by: { need: 'By need', group: 'By group', name: 'By name' }, changed: '{n} changed', more: '+{n} more in the overview', open: '{n} open incident | {n} open incidents',
-    needs: { 'needs-you': 'Needs you', watch: 'Watch', well: 'Well', silenced: 'Silenced' },
-    means: { 'needs-you': 'writes have stopped, or are in danger', watch: 'worse than built, or not known', well: 'as built' },
+    needs: { 'needs-you': 'Needs you', watch: 'Watch', well: 'Well', silenced: 'Silenced', stopped: 'Stopped' },
+    means: { 'needs-you': 'writes have stopped, or are in danger', watch: 'worse than built, or not known', well: 'as built', silenced: 'not well, but nothing rings', stopped: 'on purpose' },
     status: { 'needs-you': '{n} needs you | {n} need you', watch: '{n} to watch', well: 'None needs you' },
     legend: { well: 'well', watch: 'watch', 'needs-you': 'needs you', maintenance: 'maintenance', stopped: 'stopped', 'no-word': 'no word' },
     columns: { cluster: 'Cluster', now: 'Now', hours: 'Last hour | Last {n} hours', margin: 'Can lose', requests: 'Requests', commit: 'Commit', lag: 'Lag', incidents: 'Incidents' },

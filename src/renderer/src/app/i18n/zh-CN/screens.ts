@@ -5,8 +5,8 @@ export default {
   overview: {
     title: '总览', filter: '筛选集群', clear: '清除筛选', nothingFits: '没有符合筛选条件的集群。', table: '全部集群', loading: '正在等待控制台',
     order: '排序', by: { need: '按紧急程度', group: '按分组', name: '按名称' }, changed: '{n} 个有变化', more: '+{n} 个，见总览', open: '{n} 个未结束的事故',
-    needs: { 'needs-you': '需要处理', watch: '需要关注', well: '正常', silenced: '已静默' },
-    means: { 'needs-you': '写入已停止或面临危险', watch: '不如设计状态，或状态未知', well: '符合设计' },
+    needs: { 'needs-you': '需要处理', watch: '需要关注', well: '正常', silenced: '已静默', stopped: '已停止' },
+    means: { 'needs-you': '写入已停止或面临危险', watch: '不如设计状态，或状态未知', well: '符合设计', silenced: '有异常，但不会通知', stopped: '主动停止' },
     status: { 'needs-you': '{n} 个需要处理', watch: '{n} 个需要关注', well: '无需处理' },
     legend: { well: '正常', watch: '需要关注', 'needs-you': '需要处理', maintenance: '维护', stopped: '已停止', 'no-word': '无消息' },
     columns: { cluster: '集群', now: '现状', hours: '最近 {n} 小时', margin: '还可失去', requests: '请求', commit: '提交', lag: '落后', incidents: '事故' },
