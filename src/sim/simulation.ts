@@ -94,8 +94,11 @@ export class Simulation {
     return true
   }
 
-  runUntil(atMs: number): void {
-    while (!this.#isOver && this.#queue.nextAtMs <= atMs) if (!this.step()) return
+  runUntil(atMs: number, afterStep?: () => void): void {
+    while (!this.#isOver && this.#queue.nextAtMs <= atMs) {
+      if (!this.step()) return
+      afterStep?.()
+    }
     if (!this.#isOver && this.#queue.nextAtMs > atMs && atMs <= this.endMs) this.#cluster.nowMs = Math.max(this.nowMs, atMs)
   }
 

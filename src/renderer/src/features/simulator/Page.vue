@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The simulator: the production protocols on simulated clocks, networks and disks, drawn as a real cluster is. */
-import { computed, onBeforeUnmount, onMounted, ref } from 'vue'
+import { computed, onBeforeUnmount, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { FlaskConical } from 'lucide-vue-next'
 import { derive, NO_LEADER } from '../../../../core/observe'
@@ -65,6 +65,10 @@ const badges = computed(() => {
   ]
 })
 const busy = computed(() => frame.value === null && simulator.failure === null)
+/** After a fork the branches take the place of the logs, beside the drawing. */
+const isForked = computed(() => simulator.branches.length > 1)
+const timelines = useTemplateRef<{ $el: HTMLElement }>('timelines')
+watch(() => simulator.branches.at(-1)?.name.number, () => { if (isForked.value) timelines.value?.$el.scrollIntoView({ block: 'nearest' }) }, { flush: 'post' })
 
 function start(): void {
   selected.value = null
@@ -116,12 +120,13 @@ useKeys('', [
               <div class="stage"><ClusterDrawing :label="t('simulator.drawing')" :nodes="nodes" :links="links" :messages="messages" :selected-node="selected" :draws-line="tool === 'partition'" @select="selected = $event" @clear="selected = null" @split="split" /></div>
               <ul class="kinds" :aria-label="t('simulator.kinds')"><li v-for="kind of kinds" :key="kind"><svg viewBox="-7 -6 16 12" width="12" height="9" aria-hidden="true"><path :d="MESSAGE_SHAPE" :fill="hueOfKind(kind)" /></svg>{{ kind }}</li></ul>
             </Panel>
-            <Panel :heading="t('simulator.logs.heading')" flush><LogColumns :logs="frame.logs" /></Panel>
+            <Panel v-if="!isForked" :heading="t('simulator.logs.heading')" flush><LogColumns :logs="frame.logs" /></Panel>
+            <Panel :heading="t('simulator.fork.heading')" :class="{ across: !isForked }"><FaultTools :ids="ids" :now-ms="frame.nowMs" :disabled="frame.isDone" :selected="selected" @inject="simulator.inject" /></Panel>
+            <Panel ref="timelines" :heading="t('consensus.timeline.heading')" :class="isForked ? 'beside' : 'across'">
+              <BranchTimelines :branches="simulator.branches" :ids="ids" :origin-ms="simulator.originMs" :now-ms="frame.nowMs" :disabled="simulator.isExplaining" @seek="seek" @show="simulator.show" />
+            </Panel>
           </div>
-          <Panel :heading="t('simulator.fork.heading')"><FaultTools :ids="ids" :now-ms="frame.nowMs" :disabled="frame.isDone" :selected="selected" @inject="simulator.inject" /></Panel>
-          <Panel :heading="t('consensus.timeline.heading')">
-            <BranchTimelines :branches="simulator.branches" :ids="ids" :origin-ms="simulator.originMs" :now-ms="frame.nowMs" :disabled="simulator.isExplaining" @seek="seek" @show="simulator.show" />
-          </Panel>
+          <Panel v-if="isForked" :heading="t('simulator.logs.heading')" flush><LogColumns :logs="frame.logs" /></Panel>
           <Panel v-if="derivation" :heading="t('consensus.matrix.heading')" flush><MatrixTable :matrix="derivation.matrix" :now-ms="frame.moment.atMs" :no-leader="NO_LEADER" /></Panel>
           <div class="pair">
             <Panel :heading="t('simulator.eventList.heading')" flush><EventList :events="frame.events" :protocol="frame.plan.protocol" @seek="seek" /></Panel>
@@ -145,6 +150,9 @@ h1 { display: flex; align-items: center; gap: var(--space-2); }
 .main { display: flex; flex-direction: column; gap: var(--space-4); min-width: 0; }
 .pair { display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: var(--space-4); }
 .pair.wide { grid-template-columns: minmax(0, 5fr) minmax(0, 7fr); }
+.across { grid-column: 1 / -1; }
+@media (min-width: 1181px) { .beside { grid-area: 1 / 2 / 3; } }
+@media (min-width: 861px) { .columns .side { position: sticky; top: 0; max-height: calc(100vh - 56px); overflow-y: auto; } }
 .stage { height: 380px; }
 .state { display: flex; align-items: center; gap: var(--space-2); min-height: 40px; padding: var(--space-2) var(--space-3) 0; font-size: var(--text-s); }
 .kinds { display: flex; flex-wrap: wrap; gap: 0 var(--space-3); height: 40px; padding: 0 var(--space-3); overflow: hidden; font-size: var(--text-s); color: var(--text-2); white-space: nowrap; }

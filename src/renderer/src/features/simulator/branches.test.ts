@@ -25,3 +25,10 @@ it('gives up the oldest fork for a fifth branch, but never the first run or the 
   }
   expect(branches.outlines().map(({ name }) => name.number)).toEqual([1, 2, 4, 5])
 })
+
+it('draws the same timeline whether a run is played frame by frame or reached at once, as a fork is', () => {
+  const [played, jumped] = [begin().session, begin().session]
+  for (let atMs = 16; atMs <= 1_600; atMs += 16) played.goTo(atMs)
+  jumped.goTo(1_600)
+  expect(jumped.outline().timeline).toEqual(played.outline().timeline)
+})

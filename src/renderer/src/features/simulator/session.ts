@@ -25,7 +25,7 @@ const STALE_AFTER_MS = 3_600_000
 
 const BEGUN_MS = 1
 
-const STATE_KINDS = new Set<TraceEvent['kind']>(['role', 'term', 'leader', 'members', 'crash', 'restart', 'rotten'])
+const STATE_KINDS = new Set<TraceEvent['kind']>(['role', 'term', 'leader', 'members', 'crash', 'restart', 'rotten', 'fault-began', 'fault-ended'])
 
 export class SimulatorSession {
   readonly #originMs: number
@@ -85,7 +85,8 @@ export class SimulatorSession {
   advance(atMs: number): boolean {
     if (atMs < this.#simulation.nowMs) this.#simulation = this.#begin()
     if (!this.#isAt(atMs)) {
-      this.#simulation.runUntil(Math.min(atMs, this.#simulation.nowMs + SESSION_LIMITS.sampleEveryMs))
+      // A change is sampled when it happens: else the timeline would depend on how fast the run was played.
+      this.#simulation.runUntil(Math.min(atMs, this.#simulation.nowMs + SESSION_LIMITS.sampleEveryMs), () => { if (this.#isSampleDue) this.#sample() })
       this.#sample()
     }
     return this.#isAt(atMs)
