@@ -5,28 +5,32 @@ import { useI18n } from 'vue-i18n'
 import type { Incident } from '../../../../contract/incidents'
 import { isMaintenance, type Silence } from '../../../../contract/silences'
 import { useTime } from '../../composables'
-import { tickText, timeTicks } from '../../composables/charts/axis'
+import { tickStepMs, tickText, timeTicks } from '../../composables/charts/axis'
 import IncidentSpans from '../../composables/incidents/IncidentSpans.vue'
 import { placeOn } from '../../composables/incidents/model'
 import { useIncidentWords } from '../../composables/incidents/useIncidentWords'
 import { useRoom } from '../../ui/drawing/room'
+import { axisAround } from './band-axis'
 
 type Stretch = Pick<Silence, 'fromMs' | 'untilMs'>
 const props = defineProps<{ incidents: readonly Incident[]; silences: readonly Silence[]; draft: Stretch | null }>()
 const emit = defineEmits<{ choose: [incident: Incident] }>()
-const HOUR_MS = 3_600_000
-const LIMITS = { backMs: 6 * HOUR_MS, aheadMs: 12 * HOUR_MS, barsMax: 4, tickRoomPx: 90 } as const
+const LIMITS = { barsMax: 4, tickRoomPx: 90 } as const
 const { t, locale } = useI18n()
 const time = useTime()
 const words = useIncidentWords()
 const room = useRoom(useTemplateRef<HTMLElement>('scale'))
-const axis = computed(() => ({ fromMs: time.atMs - LIMITS.backMs, toMs: time.atMs + LIMITS.aheadMs }))
+const axis = computed(() => axisAround(time.atMs, [
+  ...props.incidents.map(({ sinceMs, untilMs }) => ({ fromMs: sinceMs, untilMs: Math.min(untilMs ?? Infinity, time.atMs) })), ...props.silences, ...(props.draft ? [props.draft] : []),
+]))
+const spanMs = computed(() => axis.value.toMs - axis.value.fromMs)
 const leftOf = (atMs: number) => ({ left: placeOn(axis.value, atMs, atMs)?.left })
 const ticks = computed(() => {
   const count = Math.max(2, Math.floor(room.value.width / LIMITS.tickRoomPx))
   // Labels keep clear of the word for the moment shown, and of the edge.
-  const clearMs = (LIMITS.backMs + LIMITS.aheadMs) / count / 2
+  const clearMs = spanMs.value / count / 2
   return timeTicks(axis.value.fromMs, axis.value.toMs - clearMs / 2, count, new Date(time.atMs).getTimezoneOffset()).filter((atMs) => Math.abs(atMs - time.atMs) > clearMs)
+    .map((atMs) => ({ atMs, text: tickText(atMs, tickStepMs(spanMs.value - clearMs / 2, count), locale.value) }))
 })
 
 function barOf({ fromMs, untilMs }: Stretch, what: string, kind: string) {
@@ -34,8 +38,8 @@ function barOf({ fromMs, untilMs }: Stretch, what: string, kind: string) {
   const text = t('incidents.band.until', { what, when: words.short(untilMs) })
   if (!place) return []
   // The words stand after a short bar, before a late one, and in a long one.
-  const middleMs = time.atMs + LIMITS.aheadMs / 2
-  const label = untilMs < middleMs ? leftOf(Math.max(fromMs, untilMs)) : fromMs > middleMs ? { left: 0, right: `calc(100% - ${place.left})`, textAlign: 'right' as const } : leftOf(Math.max(fromMs, time.atMs))
+  const middleMs = axis.value.toMs - spanMs.value / 3
+  const label = untilMs < middleMs ? leftOf(Math.max(fromMs, untilMs)) : fromMs > middleMs ? { left: 0, right: `calc(100% - ${place.left})`, textAlign: 'right' as const } : { left: place.left }
   return [{ place, label, text, kind }]
 }
 const lanes = computed(() => (['silences', 'maintenance'] as const).map((kind) => {
@@ -49,7 +53,7 @@ const lanes = computed(() => (['silences', 'maintenance'] as const).map((kind) =
 <template>
   <section class="band" :aria-label="t('incidents.band.label')">
     <div ref="scale" class="scale" aria-hidden="true">
-      <span v-for="atMs of ticks" :key="atMs" :style="leftOf(atMs)"><time>{{ tickText(atMs, HOUR_MS, locale) }}</time></span>
+      <span v-for="{ atMs, text } of ticks" :key="atMs" :style="leftOf(atMs)"><time>{{ text }}</time></span>
       <span class="now" :style="leftOf(time.atMs)"><time>{{ t(time.isLive ? 'incidents.band.now' : 'incidents.band.shown') }}</time></span>
     </div>
     <span>{{ t('incidents.title') }}</span>

@@ -6,23 +6,25 @@ import { useRoute, useRouter, type LocationQuery } from 'vue-router'
 import { BellOff, CalendarClock } from 'lucide-vue-next'
 import type { Incident } from '../../../../contract/incidents'
 import { useClusters, useDerivation, useFailure, useIncidents, useSilences, useTime } from '../../composables'
+import ClusterGlance from '../../composables/drawing/ClusterGlance.vue'
 import { useClusterIncidents } from '../../composables/incidents/useClusterIncidents'
 import type { Asking } from '../../composables/sandbox/membership'
 import MemberDialog from '../../composables/sandbox/MemberDialog.vue'
 import { useSandbox } from '../../composables/sandbox/useSandbox'
 import { Button, FailureNotice, LoadingState, Segmented } from '../../ui'
+import AlertsNow from './AlertsNow.vue'
 import Band from './Band.vue'
 import Cards from './Cards.vue'
 import Receivers from './Receivers.vue'
 import RuleTable from './RuleTable.vue'
 import SilenceForm from './SilenceForm.vue'
 import SilenceList from './SilenceList.vue'
-import Watched from './Watched.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const VIEWS = ['open', 'past', 'silences', 'rules'] as const
 const { t } = useI18n()
 const tellFailure = useFailure()
+const router = useRouter()
 const time = useTime()
 const clusters = useClusters()
 const incidents = useIncidents()
@@ -74,7 +76,7 @@ function follow({ incident: id, silence: wanted }: LocationQuery): void {
 }
 follow(useRoute().query)
 // Also when the address stays the same: the second notification of an incident leads to the same card.
-onScopeDispose(useRouter().afterEach(({ query }) => follow(query)))
+onScopeDispose(router.afterEach(({ query }) => follow(query)))
 </script>
 
 <template>
@@ -103,7 +105,8 @@ onScopeDispose(useRouter().afterEach(({ query }) => follow(query)))
         <Receivers v-if="view === 'rules'" :cluster-id="clusterId" />
         <template v-else>
           <SilenceList v-if="view !== 'silences'" :cluster-id="clusterId" />
-          <Watched v-if="!form" :cluster-id="clusterId" :alerts="alerts" />
+          <AlertsNow v-if="!form && isRead" :cluster-id="clusterId" :alerts="alerts" />
+          <ClusterGlance v-if="!form && info" class="glance" :cluster="info" :heading="t('incidents.drawing')" @open="router.push({ name: 'topology', params: { clusterId } })" />
         </template>
       </div>
     </div>
@@ -118,6 +121,7 @@ onScopeDispose(useRouter().afterEach(({ query }) => follow(query)))
 .columns { display: flex; flex: 1; flex-wrap: wrap; gap: var(--space-3); }
 .column { display: flex; flex: 1 1 330px; flex-direction: column; gap: var(--space-3); min-width: 0; }
 .column > :last-child { flex-grow: 1; }
+.glance { min-height: 240px; max-height: 60vh; contain: size; }
 .wide { flex: 6 1 520px; }
 .rules .wide { flex-basis: 860px; }
 </style>

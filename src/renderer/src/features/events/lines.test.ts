@@ -14,6 +14,6 @@ const EVENTS = [event(30, 'leader-elected'), event(23, 'alert-resolved', 'failed
 const shown = (folded: string[]): string[] => linesOf(EVENTS, INCIDENTS, folded).map((line) => `${line.event?.id ?? '#'} ${line.incident?.id ?? ''}`.trim())
 
 it('events stand under their incident, and what only happened meanwhile does not', () => {
-  expect(shown([])).toEqual(['30', '# kill', '23 kill', '15', '11 kill', '10 kill', '# certificate', '2 certificate'])
+  expect(shown([])).toEqual(['30', '# kill', '23 kill', '11 kill', '10 kill', '15', '# certificate', '2 certificate'])
   expect(shown(['kill'])).toEqual(['30', '# kill', '15', '# certificate', '2 certificate'])
 })

@@ -26,24 +26,25 @@ function incidentOf({ atMs, kind, nodeId, sentence }: RecordedEvent, near: reado
   return lasting.find(({ nodeIds }) => nodeId !== null && nodeIds.includes(nodeId)) ?? lasting[0] ?? null
 }
 
-/** `events` are newest first, and keep their order. An incident heads its events again after those of another one. */
+/** `events` are newest first. The events of an incident stand together, at the place of its newest one. */
 export function linesOf(events: readonly RecordedEvent[], incidents: readonly Incident[], foldedIds: readonly string[]): readonly Line[] {
   const older = incidents.toSorted((one, other) => endOf(one) - endOf(other))
   let near: Incident[] = []
-  let heading: Incident | null = null
-  const turns = new Map<string, number>()
-  const lines: Line[] = []
-  for (const [at, event] of events.entries()) {
+  const groups = Map.groupBy(events, (event) => {
     const reached = older.splice(older.findLastIndex((each) => endOf(each) + LIMITS.lateMs < event.atMs) + 1)
     near = [...near, ...reached].filter(({ sinceMs }) => sinceMs - LIMITS.earlyMs <= event.atMs).sort((one, other) => other.sinceMs - one.sinceMs)
-    const incident = incidentOf(event, near)
-    const isFolded = incident !== null && foldedIds.includes(incident.id)
-    if (incident && incident !== heading && !(isFolded && turns.has(incident.id))) {
-      heading = incident
-      turns.set(incident.id, (turns.get(incident.id) ?? 0) + 1)
-      lines.push({ key: `${incident.id} ${turns.get(incident.id)}`, incident, event: null })
+    return incidentOf(event, near) ?? event.id
+  })
+  const shown: RecordedEvent[] = []
+  const lines: Line[] = []
+  for (const [owner, own] of groups) {
+    const incident = typeof owner === 'object' ? owner : null
+    if (incident) lines.push({ key: `# ${incident.id}`, incident, event: null })
+    if (incident && foldedIds.includes(incident.id)) continue
+    for (const event of own) {
+      shown.push(event)
+      lines.push({ key: String(event.id), incident, event, day: startsDay(shown, shown.length - 1) })
     }
-    if (!isFolded) lines.push({ key: String(event.id), incident, event, day: startsDay(events, at) })
   }
   return lines
 }

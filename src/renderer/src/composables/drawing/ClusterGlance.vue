@@ -1,14 +1,14 @@
 <script setup lang="ts">
-/** The drawing of a cluster, for an overview that has room for it. */
+/** The drawing of a cluster, for a page that has room for it. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ClusterInfo } from '../../../../contract/clusters'
-import { useClusterMoment, useDerivation } from '../../composables'
-import { drawingLinks, drawingNodes, followsOf } from '../../composables/drawing/drawing'
 import { Panel } from '../../ui'
 import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
+import { useClusterMoment, useDerivation } from '../moments/moments'
+import { drawingLinks, drawingNodes, followsOf } from './drawing'
 
-const props = defineProps<{ cluster: ClusterInfo }>()
+const props = defineProps<{ cluster: ClusterInfo; heading?: string }>()
 defineEmits<{ open: [] }>()
 const { t, locale } = useI18n()
 const derivation = useDerivation(() => props.cluster.id)
@@ -19,5 +19,5 @@ const follows = computed(() => (links.value.length === 0 ? followsOf(moment.valu
 </script>
 
 <template>
-  <Panel :heading="cluster.name" flush><ClusterDrawing :label="cluster.name" :nodes="nodes" :links="links" :follows="follows" @select="$emit('open')" /></Panel>
+  <Panel :heading="heading ?? cluster.name" flush><ClusterDrawing :label="cluster.name" :nodes="nodes" :links="links" :follows="follows" @select="$emit('open')" /></Panel>
 </template>

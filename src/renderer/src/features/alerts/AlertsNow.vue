@@ -1,0 +1,40 @@
+<script setup lang="ts">
+/** The rules that have alerts at the moment shown, and what would keep an alert from reaching the user. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { AlertState } from '../../../../contract/health'
+import { useSentence, useTime } from '../../composables'
+import BrowserPermission from '../../composables/system/BrowserPermission.vue'
+import { Badge, Panel } from '../../ui'
+import { useRules } from './useRules'
+
+const props = defineProps<{ clusterId: string; alerts: readonly AlertState[] }>()
+const TONES = { firing: 'risk', pending: 'neutral', silenced: 'unknown' } as const
+const { t } = useI18n()
+const say = useSentence()
+const time = useTime()
+const { rules } = useRules(() => props.clusterId)
+const stateOf = ({ phase, silencedUntilMs }: AlertState): keyof typeof TONES => (silencedUntilMs !== null ? 'silenced' : phase === 'pending' ? phase : 'firing')
+const rows = computed(() => [...Map.groupBy(props.alerts, ({ code }) => code)].map(([code, own]) => ({ code, byState: Map.groupBy(own, stateOf) })))
+const off = computed(() => (rules.value ?? []).filter(({ enabled }) => !enabled).map(({ code }) => t(`alerts.codes.${code}`)).join(t('incidents.comma')))
+</script>
+
+<template>
+  <Panel :heading="t('incidents.byRule')">
+    <div class="lines">
+      <p v-for="{ code, byState } of rows" :key="code" class="rule">
+        <span class="name" :title="t(`alerts.codeHints.${code}`)">{{ t(`alerts.codes.${code}`) }}</span>
+        <Badge v-for="[state, own] of byState" :key="state" :tone="TONES[state]" :title="own.map(({ sentence }) => say(sentence)).join('\n')">{{ own.length }} {{ t(`incidents.alert.${state}`) }}</Badge>
+      </p>
+      <p v-if="rows.length === 0" class="faint">{{ t('incidents.alert.none') }}</p>
+      <p v-if="off && time.isLive" class="faint">{{ t('incidents.alert.off', { names: off }) }}</p>
+      <BrowserPermission />
+    </div>
+  </Panel>
+</template>
+
+<style scoped>
+.lines { display: grid; gap: var(--space-2); }
+.rule { display: flex; align-items: center; gap: var(--space-1); }
+.name { flex: 1; }
+</style>
