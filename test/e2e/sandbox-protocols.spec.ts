@@ -20,7 +20,7 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   await expect(page.getByText('A liar needs load')).toBeVisible()
   await startLoad(page)
   await expect(page.getByText('Load 10/s')).toBeVisible()
-  await expect(page.getByText('1 lies; 1 of 4 may.')).toBeVisible()
+  await expect(page.getByText('1 liar among 4 members; the cluster tolerates 1.')).toBeVisible()
   // Whichever is told first: that it broke the protocol, or that it fell behind the others.
   await expect(sentence(page)).toHaveText(/^Writes go on\. .*losing one more stops writes\.$/, { timeout: 60_000 })
   await expect(page.locator('dl').getByText('Lies outvoted', { exact: true }).locator('xpath=following-sibling::dd')).not.toHaveText('0', { timeout: 60_000 })

@@ -23,6 +23,8 @@ const props = defineProps<{
   momentMs?: number | null
   /** The scale reaches at least this far up. */
   ceilingAtLeast?: number
+  /** The scale ends at `ceilingAtLeast`. A higher peak is cut off, and its value is written beside the scale. */
+  cutsPeaks?: boolean
   marks?: readonly ChartMark[]
   /** Without axes and legend: the page draws one axis for several charts, and tells the values. */
   bare?: boolean
@@ -38,7 +40,7 @@ const reading = ref(false)
 function ceilingNow(): number {
   const highest = highestOf(props.series, props.fromMs, props.toMs)
   // A share of 100 % needs no room above it.
-  return props.ceilingAtLeast && highest <= props.ceilingAtLeast ? props.ceilingAtLeast : niceCeiling(highest * 1.05)
+  return props.ceilingAtLeast && (props.cutsPeaks || highest <= props.ceilingAtLeast) ? props.ceilingAtLeast : niceCeiling(highest * 1.05)
 }
 /** Frozen while this chart is read, or another with the same crosshair. */
 const isFrozen = computed(() => (reading.value && !props.bare) || crosshair.value !== null)
@@ -47,9 +49,14 @@ watch([() => props.series, () => props.fromMs, () => props.toMs, () => props.cei
   if (!isFrozen.value) scale.value = { fromMs: props.fromMs, toMs: props.toMs, ceiling: ceilingNow() }
 })
 
+const scaleText = computed(() => {
+  const { fromMs, toMs, ceiling } = scale.value
+  const peak = highestOf(props.series, fromMs, toMs)
+  return props.formatValue(ceiling) + (peak > ceiling ? ` ↑ ${props.formatValue(peak)}` : '')
+})
 const chart = useChart(canvas, () => ({
   series: props.series, ...scale.value, colours: colours.value, locale: props.locale, crosshairMs: crosshair.value, momentMs: props.momentMs ?? null,
-  formatValue: props.formatValue, marks: props.marks ?? [], scaleText: props.bare ? props.formatValue(scale.value.ceiling) : null,
+  formatValue: props.formatValue, marks: props.marks ?? [], scaleText: props.bare ? scaleText.value : null,
 }))
 onMounted(() => chart.update())
 watch([() => props.series, scale, colours, () => props.locale], () => chart.update(), { flush: 'post' })

@@ -13,40 +13,51 @@ export interface Overlay {
   readonly scaleText: string | null
 }
 
-const TEXT = { sizePx: 11, gapPx: 4 } as const
+const TEXT = { sizePx: 11, gapPx: 4, lettersMin: 10 } as const
 const DASHES = { lost: [], risk: [6, 2], plain: [2, 3] } as const
 
 export function paintOverlay({ scales, chartArea: { top, bottom, left, right }, ctx: context }: Chart<'line'>, { colours, marks, crosshairMs, momentMs, scaleText }: Overlay): void {
-  const taken: (readonly [number, number])[] = []
-  /** Returns where the line stands; null if outside the chart. */
-  const line = (atMs: number | null, colour: string, dash: readonly number[]): number | null => {
-    const place = atMs === null ? undefined : scales['x']?.getPixelForValue(atMs)
-    if (place === undefined || place < left || place > right) return null
+  const texts: { readonly text: string; readonly colour: string; readonly from: number; readonly to: number }[] = []
+  const placeOf = (atMs: number | null): number => (atMs === null ? undefined : scales['x']?.getPixelForValue(atMs)) ?? -Infinity
+  const widthOf = (text: string): number => context.measureText(text).width + 2 * TEXT.gapPx
+  /** A line begins below a text that is in its way. */
+  const line = (place: number, colour: string, dash: readonly number[]): void => {
+    if (place < left || place > right) return
     Object.assign(context, { strokeStyle: colour, lineWidth: 1 })
     context.setLineDash([...dash])
     context.beginPath()
-    context.moveTo(Math.floor(place) + 0.5, top)
+    context.moveTo(Math.floor(place) + 0.5, texts.some(({ from, to }) => place > from && place < to) ? top + TEXT.sizePx + 1.5 * TEXT.gapPx : top)
     context.lineTo(Math.floor(place) + 0.5, bottom)
     context.stroke()
-    return place
-  }
-  /** Writes right of a place, else left of it, else not at all: texts never overlap. */
-  const write = (text: string, place: number, colour: string): void => {
-    const width = context.measureText(text).width + 2 * TEXT.gapPx
-    const start = [place, place - width].find((at) => at >= left && at + width <= right && taken.every(([from, to]) => at >= to || at + width <= from))
-    if (start === undefined) return
-    taken.push([start, start + width])
-    Object.assign(context, { fillStyle: colour, strokeStyle: colours.ground, lineWidth: 3, lineJoin: 'round' })
-    context.setLineDash([])
-    context.strokeText(text, start + TEXT.gapPx, top + TEXT.gapPx)
-    context.fillText(text, start + TEXT.gapPx, top + TEXT.gapPx)
   }
   context.save()
   Object.assign(context, { font: `${TEXT.sizePx}px ${colours.font}`, textBaseline: 'top', textAlign: 'left' })
-  const placed = marks.map(({ atMs, label, tone = 'plain' }) => ({ label, colour: colours.tones[tone], place: line(atMs, colours.tones[tone], DASHES[tone]) }))
-  if (scaleText !== null) write(scaleText, left, colours.text)
-  for (const { label, place, colour } of placed) if (label !== undefined && place !== null) write(label, place, colour)
-  line(momentMs, colours.moment, [])
-  line(crosshairMs, colours.strong, [3, 3])
+  const placed = marks.map(({ atMs, label, tone = 'plain' }) => ({ label, tone, place: placeOf(atMs) })).filter(({ place }) => place >= left && place <= right).sort((one, other) => one.place - other.place)
+  if (scaleText !== null) texts.push({ text: scaleText, colour: colours.text, from: left, to: left + widthOf(scaleText) })
+  // A label stands right of its mark, shortened to end before the next label. Only the last one may stand left.
+  const labelled = placed.filter(({ label }) => label !== undefined)
+  for (const [at, { label = '', tone, place }] of labelled.entries()) {
+    const [freeFrom, next] = [texts.at(-1)?.to ?? left, labelled[at + 1]?.place]
+    const isLeft = next === undefined && place + widthOf(label) > right && place - freeFrom > right - place
+    const text = shortened(label, (tried) => widthOf(tried) <= (isLeft ? place - freeFrom : (next ?? right) - place))
+    if (text !== null && place >= freeFrom) texts.push({ text, colour: colours.tones[tone], from: isLeft ? place - widthOf(text) : place, to: isLeft ? place : place + widthOf(text) })
+  }
+  for (const { place, tone } of placed) line(place, colours.tones[tone], DASHES[tone])
+  line(placeOf(momentMs), colours.moment, [])
+  line(placeOf(crosshairMs), colours.strong, [3, 3])
+  context.setLineDash([])
+  for (const { text, colour, from } of texts) {
+    Object.assign(context, { fillStyle: colour, strokeStyle: colours.ground, lineWidth: 3, lineJoin: 'round' })
+    context.strokeText(text, from + TEXT.gapPx, top + TEXT.gapPx)
+    context.fillText(text, from + TEXT.gapPx, top + TEXT.gapPx)
+  }
   context.restore()
+}
+
+/** Returns as much of a text as fits; null if that is too little to read. */
+function shortened(text: string, fits: (text: string) => boolean): string | null {
+  if (fits(text)) return text
+  let best: string | null = null
+  for (let length = TEXT.lettersMin; length < text.length && fits(`${text.slice(0, length)}…`); length++) best = `${text.slice(0, length).trimEnd()}…`
+  return best
 }

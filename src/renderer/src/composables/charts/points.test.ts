@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { tickStepMs, timeTicks } from './axis'
-import { newestPoint, niceCeiling, peaksOf, pointAt, pointsWithGaps, seriesCsv } from './points'
+import { newestPoint, niceCeiling, peaksOf, pointAt, pointsWithGaps, seriesCsv, usualHighestOf } from './points'
 
 describe('points', () => {
   it('leaves a gap where nothing was measured and none where it was', () => {
@@ -48,4 +48,9 @@ describe('time axis', () => {
       }
     }))
   })
+})
+
+it('leaves a past outlier out of the scale, but not one that lasts or is new', () => {
+  const slowFrom = (from: number, to: number): number => usualHighestOf([{ id: '', label: '', colour: 1, points: Array.from({ length: 100 }, (_, x) => ({ x, y: x >= from && x <= to ? 20_000 : 30 })) }])
+  expect([slowFrom(50, 51), slowFrom(50, 70), slowFrom(99, 99)]).toEqual([30, 20_000, 20_000])
 })

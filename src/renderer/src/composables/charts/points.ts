@@ -84,6 +84,16 @@ export function highestOf(series: readonly ChartSeries[], fromMs: number, toMs: 
   return highest
 }
 
+/** At most this share of a line can be outliers, and they are so many times higher than the rest. */
+const OUTLIERS = { shareMax: 0.05, timesMin: 5 } as const
+
+/** The highest value, without a few outliers that would flatten all else. The newest value of a line is never one. */
+export function usualHighestOf(series: readonly ChartSeries[]): number {
+  const lines = series.map(({ points }) => points.map(({ y }) => y).filter((y) => y > 0))
+  const usual = Math.max(0, ...lines.flatMap((values) => [values.at(-1) ?? 0, values.toSorted((one, other) => other - one)[Math.floor(values.length * OUTLIERS.shareMax)] ?? 0]))
+  return lines.flat().reduce((highest, y) => (y <= usual * OUTLIERS.timesMin ? Math.max(highest, y) : highest), 0)
+}
+
 /** The one ceiling of charts that are compared. */
 export const sharedCeiling = (charts: readonly (readonly ChartSeries[])[], fromMs: number, toMs: number): number => niceCeiling(highestOf(charts.flat(), fromMs, toMs) * 1.05)
 

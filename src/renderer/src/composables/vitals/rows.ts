@@ -22,7 +22,7 @@ export const recentRows = (percentile: Percentile): readonly Row[] => [
   { id: 'requests', metric: 'requests-per-second', whole: 'sum' },
   { id: 'pending', metric: 'proposals-pending', whole: 'sum' },
   { id: 'failed', metric: 'proposals-failed-per-second', whole: 'sum' },
-  { id: 'leaders', metric: 'leader-changes-per-hour', whole: 'highest' },
+  { id: 'leaders', metric: 'leader-changes-per-hour', whole: 'highest', issue: 'leader-changes' },
   { id: 'answer', metric: 'rtt-ms', whole: 'highest' },
   { id: 'memory', metric: 'memory-bytes', whole: 'sum' },
   { id: 'files', metric: 'open-files', whole: 'sum' },

@@ -2,7 +2,7 @@
 import { computed, type Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown, unknown, type Measured, type UnknownReason } from '../../../../core/observation'
-import { highestOf, niceCeiling, pointAt, type ChartPoint, type ChartSeries, type ChartTone } from '../charts/points'
+import { highestOf, niceCeiling, pointAt, usualHighestOf, type ChartPoint, type ChartSeries, type ChartTone } from '../charts/points'
 import type { TimeRange } from '../charts/range'
 import { provideCrosshair } from '../charts/useCrosshair'
 import { useSeries } from '../charts/useSeries'
@@ -83,7 +83,7 @@ export function useVitals(clusterId: string, rows: Readonly<Ref<readonly Row[]>>
       const each = cast.value.map((member): ChartSeries => ({ id: member.id, label: member.name, colour: toneOf(row, member), points: lineOf(row, member.id).map(height) }))
       const label = wholeLabel(row)
       const lines = label === null ? each : [{ id: '', label, colour: 1, points: wholeLine(row, each.map((line) => line.points)) }]
-      return { row, lines, isEmpty: lines.every((line) => line.points.length === 0), highest: highestOf(lines, 0, Infinity) }
+      return { row, lines, isEmpty: lines.every((line) => line.points.length === 0), highest: row.percentile ? usualHighestOf(lines) : highestOf(lines, 0, Infinity) }
     })
     const compared = Math.max(...charts.map(({ row, highest }) => (row.percentile ? highest : 0)))
     return charts.map((chart) => ({ ...chart, ceiling: ceilingAbove(chart.row, chart.row.percentile ? compared : chart.highest) }))
@@ -91,13 +91,15 @@ export function useVitals(clusterId: string, rows: Readonly<Ref<readonly Row[]>>
   return { range, crosshair, failure, isLoading: computed(() => series.value === null && failure.value === null), cellsOf, whyNone, chartsOf }
 }
 
-export function useVitalWords() {
+export function useVitalWords(clusterId: string) {
+  const derivation = useDerivation(clusterId)
   const { t } = useI18n()
   const format = useFormat()
   return {
     titleOf: ({ id, percentile }: Row): string => `${t(`health.rows.${id}`)} ${percentile ?? ''}`.trim(),
     reasonOf: ({ id, percentile }: Row, why: UnknownReason): string =>
-      t(why === 'not-measured' && (percentile || id === 'snapshot') ? `health.none.${id}` : why === 'not-supported' && id === CERTIFICATE.id ? 'health.none.certificate' : `ui.unknownBecause.${why}`),
+      t(derivation.value?.state === 'stopped' ? 'health.none.stopped'
+        : why === 'not-measured' && (percentile || id === 'snapshot') ? `health.none.${id}` : why === 'not-supported' && id === CERTIFICATE.id ? 'health.none.certificate' : `ui.unknownBecause.${why}`),
     textOf: ({ metric }: Row, value: number): string => {
       switch (UNITS[metric]) {
         case 'ms': return `${value < 0 ? '−' : ''}${format.value.milliseconds(Math.abs(value))}`

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** The health of each member over time. */
-import { computed, ref } from 'vue'
+import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import { useClusterMoment, useDerivation, useFailure, useFormat, useTime } from '../../composables'
@@ -38,7 +38,12 @@ function toggle(id: string): void {
 }
 const { query } = useRoute()
 const asked = [...rows.value, ...COMING_ROWS].find(({ id }) => id === query['row'])?.id ?? null
-if (asked !== null && !open.value.includes(asked)) toggle(asked)
+/** Rows open by themselves when they go beyond their limit. The user can fold them again. */
+const beyond = computed(() => [...rows.value, ...COMING_ROWS].filter(({ id, issue }) => id === asked || derivation.value?.issues.some(({ code }) => code === issue)).map(({ id }) => id))
+watch(beyond, (now, before) => {
+  const fresh = now.filter((id) => !before?.includes(id))
+  if (fresh.length > 0) open.value = [...open.value.filter((id) => !fresh.includes(id)), ...fresh].slice(-LIMITS.chartsMax)
+}, { immediate: true })
 
 const members = computed(() => derivation.value?.topology.nodes ?? [])
 const turns = ref(0)

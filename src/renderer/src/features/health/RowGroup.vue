@@ -33,7 +33,7 @@ const emit = defineEmits<{ toggle: [rowId: string] }>()
 const { t, locale } = useI18n()
 const format = useFormat()
 const time = useTime()
-const { titleOf, textOf, reasonOf } = useVitalWords()
+const { titleOf, textOf, reasonOf } = useVitalWords(props.clusterId)
 const { range, crosshair, failure, isLoading, cellsOf, whyNone, chartsOf } = useVitals(props.clusterId, toRef(props, 'rows'), toRef(props, 'wanted'))
 
 const charts = computed(() => chartsOf(() => (props.isWhole ? t('health.whole') : null)).map((chart) => {
@@ -80,7 +80,7 @@ onMounted(() => root.value?.querySelector<HTMLElement>('.asked button')?.focus()
       <div class="middle" role="cell">
         <TimeChart
           v-if="isDrawn" bare :label="titleOf(row)" :series="lines" :from-ms="range.fromMs" :to-ms="range.toMs" :locale="locale" :moment-ms="time.viewMs" :ceiling-at-least="ceiling"
-          :marks="row === namedIn ? named : marks" :format-value="(value) => textOf(row, value)" :no-value-text="t('page.noValue')" @seek="time.goTo"
+          :marks="row === namedIn ? named : marks" :cuts-peaks="row.percentile !== undefined" :format-value="(value) => textOf(row, value)" :no-value-text="t('page.noValue')" @seek="time.goTo"
         />
         <p v-else class="note">{{ noteOf(row) }}</p>
       </div>

@@ -77,7 +77,7 @@ const extras = computed(() => [
       <h3>{{ groups.length > 1 ? group.groupId : t('topology.said.heading', { name: node.name }) }}</h3>
       <dl>
         <template v-for="line of group.lines" :key="line.key">
-          <dt>{{ t(`topology.said.${line.key}`) }}</dt>
+          <dt>{{ line.key === 'epoch' && !isUnknown(node.fence) ? t(`drawing.epochs.${node.fence.kind}`, { value: '' }) : t(`topology.said.${line.key}`) }}</dt>
           <dd><ClaimText :claim="claimOf(line.value)" :by-name="node.name" :now-ms="viewMs" :text="typeof line.value === 'string' ? told(line.key, line.value) : '–'" /></dd>
         </template>
       </dl>

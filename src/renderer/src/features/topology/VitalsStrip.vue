@@ -22,7 +22,7 @@ const props = defineProps<{ clusterId: string }>()
 const { t, locale } = useI18n()
 const router = useRouter()
 const time = useTime()
-const { titleOf, textOf, reasonOf } = useVitalWords()
+const { titleOf, textOf, reasonOf } = useVitalWords(props.clusterId)
 const { range, failure, isLoading, cellsOf, whyNone, chartsOf } = useVitals(props.clusterId, shallowRef(ROWS), useTimeRange(SPANS_MIN[1] * 60_000, props.clusterId))
 const { marks } = useMarks(props.clusterId, range)
 const { forecast, text: forecastText } = useForecast(props.clusterId)
@@ -57,7 +57,7 @@ const tiles = computed(() => charts.value.map(({ row, ...chart }) => {
       <template v-else>
         <TimeChart
           bare :label="titleOf(row)" :series="lines" :from-ms="range.fromMs" :to-ms="range.toMs" :locale="locale" :moment-ms="time.viewMs" :ceiling-at-least="ceiling" :marks="marks"
-          :format-value="(value) => textOf(row, value)" :no-value-text="t('page.noValue')" @seek="time.goTo" @click="router.push(to)"
+          :cuts-peaks="row.percentile !== undefined" :format-value="(value) => textOf(row, value)" :no-value-text="t('page.noValue')" @seek="time.goTo" @click="router.push(to)"
         />
         <TimeAxis :range="range" :ticks-max="TICKS_MAX" :locale="locale" />
       </template>

@@ -94,8 +94,8 @@ export function byDomain<N extends LayoutNode>(nodes: readonly N[]): readonly { 
 export function ringLayout(nodes: readonly LayoutNode[], room: Room): Layout {
   const hasDomains = nodes.some((node) => node.domain !== undefined)
   const ordered = byDomain(nodes).flatMap((group) => group.nodes)
-  // Two members stand side by side; more begin at the top and go clockwise.
-  const start = ordered.length === 2 ? Math.PI : -Math.PI / 2
+  // Two members stand side by side; more begin at the top and go clockwise. In a low room four stand in two rows, not three.
+  const start = ordered.length === 2 ? Math.PI : ordered.length === 4 && room.height < LOW_ROOM_PX ? -0.75 * Math.PI : -Math.PI / 2
   const directions = ordered.map((_, index) => start + (index * 2 * Math.PI) / ordered.length).map((angle) => ({ x: Math.cos(angle), y: Math.sin(angle) }))
   const { centre, rx, ry } = ringIn(room, hasDomains, directions)
   const points = new Map<string, Point>()

@@ -8,7 +8,7 @@ export default {
     quiets: 'Quiets {count} of {n} alert now. | Quiets {count} of {n} alerts now.', quiet: 'Quiets: {what}', rings: 'Still rings: {what}', more: 'And {n} more.',
     reach: {
       all: 'Every alert leaves the counts. Nothing rings, even if writes stop.',
-      members: 'Alerts of these members leave every count. Those of the whole cluster ring.',
+      members: 'Alerts about these members are silenced. You are still told if the cluster loses its quorum.',
       rule: 'Matching alerts leave every count. All other rules ring.',
     },
     standing: 'In force and planned', all: 'Silences and maintenance', none: 'Nothing is silenced, and no maintenance is planned.', edit: 'Edit', end: 'End',

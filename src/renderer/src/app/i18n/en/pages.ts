@@ -133,7 +133,8 @@ export default {
         honest: 'Follows the protocol.', equivocate: 'Tells different members different things, each properly signed.', forge: 'Speaks in the name of others and alters what they said; answers clients wrongly.',
         silent: 'Hears everything and says nothing.',
       },
-      tolerated: 'All are honest. {f} of {voters} may lie. | {liars} lies; {f} of {voters} may. | {liars} lie; {f} of {voters} may.', tooMany: '{liars} of {voters} lie, more than the {f} that are tolerated: nothing is promised any more.',
+      tolerated: 'No liar among {voters} members; the cluster tolerates {f}. | {liars} liar among {voters} members; the cluster tolerates {f}. | {liars} liars among {voters} members; the cluster tolerates {f}.',
+      tooMany: '{liars} of {voters} lie, more than the {f} that are tolerated: nothing is promised any more.',
     },
     members: {
       add: 'Add a node…', transfer: 'Hand leadership on…', recover: 'Recover without the majority…', promote: 'Make it a voter…', replace: 'Replace…', refill: 'Refill from the others…', remove: 'Remove…', lead: 'Hand leadership to it…', menu: 'Membership of {name}',

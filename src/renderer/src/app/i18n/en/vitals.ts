@@ -13,10 +13,10 @@ export default {
       clock: 'at least, against this computer', database: 'size on disk', certificate: 'time left', snapshot: 'of the member’s own snapshot, not of a backup',
     },
     none: {
-      flush: 'Not known: nothing was flushed just then.', commit: 'Not known: it timed no commit just then.', snapshot: 'Not known: no snapshot was seen yet.',
-      certificate: 'Not known: the connection uses no TLS.',
+      flush: 'Not known: no recent write to measure.', commit: 'Not known: no recent commit to measure.', snapshot: 'Not known: no snapshot was seen yet.',
+      certificate: 'Not known: the connection uses no TLS.', stopped: 'The cluster is stopped.',
     },
-    forecast: { noQuota: 'no quota is told', noTrend: 'no clear trend', full: 'full', fullIn: 'full in {span}', fullOn: 'full on {day}' },
+    forecast: { noQuota: 'no quota reported', noTrend: 'no clear trend', full: 'full', fullIn: 'full in {span}', fullOn: 'full on {day}' },
     coming: 'What is coming', reach: '{back} back, {ahead} ahead', now: 'now', quota: 'Quota', trend: 'Trend from', ofQuota: '{share} of {quota} quota; {forecast}', firstEnd: 'earliest end: {day}',
     unknown: 'unknown', endless: 'never', expired: 'expired', old: '{span} old', idle: 'idle', together: 'in all', highest: 'at {name}',
     noPoints: 'Nothing was recorded in this stretch.', noHistory: 'The history cannot be read.',

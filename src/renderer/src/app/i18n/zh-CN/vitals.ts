@@ -15,7 +15,7 @@ export default {
       leaders: '每小时次数，以各成员的统计为限', answer: '回答控制台询问的耗时', memory: '常驻内存', files: '打开的文件和套接字',
       clock: '与本机至少相差', database: '磁盘占用', certificate: '剩余时间', snapshot: '指成员自身的快照，而非备份',
     },
-    none: { flush: '未知：当时没有刷盘。', commit: '未知：当时没有可计时的提交。', snapshot: '未知：尚未观察到快照。', certificate: '未知：连接未使用 TLS。' },
+    none: { flush: '未知：当时没有刷盘。', commit: '未知：当时没有可计时的提交。', snapshot: '未知：尚未观察到快照。', certificate: '未知：连接未使用 TLS。', stopped: '集群已停止。' },
     forecast: { noQuota: '未报告配额', noTrend: '无明显趋势', full: '已满', fullIn: '{span}后用尽', fullOn: '{day}用尽' },
     coming: '未来趋势', reach: '回看 {back}，前瞻 {ahead}', now: '现在', quota: '配额', trend: '趋势起点', ofQuota: '占配额 {quota} 的 {share}；{forecast}', firstEnd: '最早到期：{day}',
     unknown: '未知', endless: '永久', expired: '已到期', old: '{span}前', idle: '空闲', together: '合计', highest: '最高：{name}',
