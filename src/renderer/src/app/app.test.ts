@@ -68,7 +68,7 @@ describe('the window', () => {
     void client.call('sandbox.node', { clusterId: 'local', nodeId: 'n3', action: 'kill' })
     void client.call('silences.add', { clusterId: 'billing', members: [], rule: null, reason: 'Moving', fromMs: null, untilMs: Date.now() + 60_000 })
     await pass(4_000)
-    expect([names()[0], wrapper.find('.changed').text(), wrapper.find('.cells .need').text()]).toEqual(['billing-ledger', '1 changed', '2 need you'])
+    expect([names()[0], wrapper.find('.changed').text(), wrapper.find('.cells .need').text()]).toEqual(['billing-ledger', '2 changed', '2 need you'])
     await wrapper.find('.board').trigger('pointerleave')
     expect(names()).toEqual(['Local cluster', 'sessions', 'billing-ledger', 'orders-etcd'])
   }, 30_000)

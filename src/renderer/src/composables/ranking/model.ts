@@ -26,7 +26,7 @@ export const sectionOf = ({ need, isSilenced, isStopped }: Ranked): Section => (
 
 export function steady(known: SteadyRank | undefined, now: Rank, nowMs: number): SteadyRank {
   const differsSinceMs = known?.differsSinceMs ?? nowMs
-  const holds = known !== undefined && (known.need !== now.need || known.hasNoQuorum !== now.hasNoQuorum) && Math.abs(nowMs - differsSinceMs) < STEADY_AFTER_MS
+  const holds = known !== undefined && !now.isStopped && (known.need !== now.need || known.hasNoQuorum !== now.hasNoQuorum) && Math.abs(nowMs - differsSinceMs) < STEADY_AFTER_MS
   return holds ? { ...known, differsSinceMs } : { ...now, differsSinceMs: null }
 }
 

@@ -4,7 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { AlertState } from '../../../../contract/health'
 import { useSentence, useTime } from '../../composables'
-import BrowserPermission from '../../composables/system/BrowserPermission.vue'
+import BrowserPermission from '../../composables/incidents/BrowserPermission.vue'
 import { Badge, Panel } from '../../ui'
 import { useRules } from './useRules'
 

@@ -22,6 +22,7 @@ import SilenceList from './SilenceList.vue'
 
 const props = defineProps<{ clusterId: string }>()
 const VIEWS = ['open', 'past', 'silences', 'rules'] as const
+const SPARSE_LINES_MAX = 3
 const { t } = useI18n()
 const tellFailure = useFailure()
 const router = useRouter()
@@ -42,6 +43,8 @@ const views = computed(() => {
   const counts = { open: incidents.countOf(props.clusterId), past: 0, silences: silences.value.filter(({ untilMs }) => untilMs > time.atMs).length, rules: 0 }
   return VIEWS.map((value) => ({ value, text: `${t(`incidents.views.${value}`)} ${counts[value] || ''}`.trim() }))
 })
+/** With little to list, the drawing takes the room below the lists instead of that beside them. */
+const isSparse = computed(() => view.value === 'silences' || (view.value !== 'rules' && past.value.length <= SPARSE_LINES_MAX && (view.value === 'past' || open.value.length + lone.value.length === 0)))
 const chosen = shallowRef<{ readonly id: string } | null>(null)
 function choose(id: string): void {
   view.value = 'open'
@@ -90,7 +93,7 @@ onScopeDispose(router.afterEach(({ query }) => follow(query)))
     </div>
     <FailureNotice v-if="failure" :words="tellFailure(failure)" :title="t('incidents.unavailable')" />
     <Band v-if="view !== 'rules'" :incidents="[...open, ...past]" :silences="silences" :draft="form && draft" @choose="choose($event.id)" />
-    <div class="columns" :class="view">
+    <div class="columns" :class="[view, { sparse: isSparse }]">
       <div class="column wide">
         <RuleTable v-if="view === 'rules'" :cluster-id="clusterId" />
         <SilenceList v-else-if="view === 'silences'" :cluster-id="clusterId" with-past />
@@ -106,10 +109,11 @@ onScopeDispose(router.afterEach(({ query }) => follow(query)))
         <template v-else>
           <SilenceList v-if="view !== 'silences'" :cluster-id="clusterId" />
           <AlertsNow v-if="!form && isRead" :cluster-id="clusterId" :alerts="alerts" />
-          <ClusterGlance v-if="!form && info" class="glance" :cluster="info" :heading="t('incidents.drawing')" @open="router.push({ name: 'topology', params: { clusterId } })" />
+          <ClusterGlance v-if="info && !form && !isSparse" class="glance" :cluster="info" :heading="t('incidents.drawing')" @open="router.push({ name: 'topology', params: { clusterId } })" />
         </template>
       </div>
     </div>
+    <ClusterGlance v-if="info && isSparse" class="glance" :cluster="info" :heading="t('incidents.drawing')" @open="router.push({ name: 'topology', params: { clusterId } })" />
     <MemberDialog v-model="asking" :sandbox="sandbox" :cluster="info?.name ?? ''" :critical="info?.critical ?? false" :members="derivation?.topology.nodes ?? []" />
   </div>
 </template>
@@ -121,7 +125,8 @@ onScopeDispose(router.afterEach(({ query }) => follow(query)))
 .columns { display: flex; flex: 1; flex-wrap: wrap; gap: var(--space-3); }
 .column { display: flex; flex: 1 1 330px; flex-direction: column; gap: var(--space-3); min-width: 0; }
 .column > :last-child { flex-grow: 1; }
-.glance { min-height: 240px; max-height: 60vh; contain: size; }
+.sparse { flex: none; }
+.glance { flex-grow: 1; min-height: 240px; max-height: 60vh; contain: size; }
 .wide { flex: 6 1 520px; }
 .rules .wide { flex-basis: 860px; }
 </style>

@@ -2,9 +2,10 @@
 /** The silences of a cluster that are in force or planned at the moment of the time bar. `withPast` adds those that are over, and what each quiets now. */
 import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { BellOff } from 'lucide-vue-next'
 import { isMaintenance, quietUntilMs, type Silence } from '../../../../contract/silences'
 import { useAlerts, useDerivation, useSentence, useSilences, useTime, useToasts } from '../../composables'
-import { Button, LoadingState, Panel } from '../../ui'
+import { Button, EmptyState, LoadingState, Panel } from '../../ui'
 import { shortTime } from './silence-draft'
 import SilenceForm from './SilenceForm.vue'
 
@@ -51,6 +52,7 @@ async function end(silenceId: string): Promise<void> {
   <Panel :heading="t(withPast ? 'silences.all' : 'silences.standing')">
     <div ref="list" tabindex="-1">
       <LoadingState v-if="silences.all === null" />
+      <EmptyState v-else-if="rows.length === 0 && withPast" :icon="BellOff" :title="t('silences.none')" :text="t('silences.noneHint')" />
       <p v-else-if="rows.length === 0" class="faint">{{ t('silences.none') }}</p>
       <ul v-else>
         <li v-for="{ silence, isPlanned, isOver, quiet, facts } of rows" :key="silence.id">

@@ -118,7 +118,7 @@ async function submit(): Promise<void> {
 </template>
 
 <style scoped>
-.attach { display: grid; grid-template-columns: minmax(0, 5fr) minmax(0, 4fr); gap: var(--space-4); align-items: start; max-width: 1080px; margin: 0 auto; padding: var(--space-4); }
+.attach { display: grid; grid-template-columns: minmax(0, 5fr) minmax(0, 4fr); gap: var(--space-4); align-items: start; max-width: 1080px; margin: 0 auto; padding: max(var(--space-4), 50vh - 340px) var(--space-4) var(--space-4); }
 .head { grid-column: 1 / -1; }
 .intro { color: var(--text-2); }
 .fields { display: grid; gap: var(--space-4); }

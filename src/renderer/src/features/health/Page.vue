@@ -13,8 +13,8 @@ import { Button, EmptyState, FailureNotice, LoadingState, Segmented } from '../.
 import HeadRow from './HeadRow.vue'
 import RowGroup from './RowGroup.vue'
 
-/** `aheadTimes`: how many times further the second axis reaches ahead than back. */
-const LIMITS = { chartsMax: 6, columnsMax: 7, aheadTimes: 2 } as const
+/** `aheadTimes`: how many times further the second axis reaches ahead than back, with a trend to draw and without. */
+const LIMITS = { chartsMax: 6, columnsMax: 7, aheadTimes: { trend: 2, none: 0.1 } } as const
 
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
@@ -54,7 +54,7 @@ const pointed = ref<string | null>(null)
 const shared = computed(() => ({ clusterId: props.clusterId, columns: columns.value, open: open.value, asked, lifted: pointed.value ?? kept.value, isWhole: scope.value === 'whole' }))
 
 const { range: past, forecast, text: forecastText } = useForecast(props.clusterId)
-const ahead = computed(() => ({ ...past.value, toMs: past.value.toMs + LIMITS.aheadTimes * (past.value.toMs - past.value.fromMs) }))
+const ahead = computed(() => ({ ...past.value, toMs: past.value.toMs + LIMITS.aheadTimes[(forecast.value?.fullAtMs ?? 0) > time.atMs ? 'trend' : 'none'] * (past.value.toMs - past.value.fromMs) }))
 const aheadMarks = computed((): readonly ChartMark[] => {
   const atMs = forecast.value?.fullAtMs ?? null
   const now = { atMs: time.nowMs, label: t('health.now'), text: t('health.now') }

@@ -83,7 +83,8 @@ function walk(event: KeyboardEvent, by: 1 | -1): void {
 </template>
 
 <style scoped>
-.page { display: flex; flex-direction: column; gap: var(--space-3); padding: var(--space-4); }
+.page { display: flex; flex-direction: column; gap: var(--space-3); min-height: 100%; padding: var(--space-4); }
+.page > .empty { flex: 1; }
 .head { display: grid; grid-template-columns: minmax(0, 1fr) 220px auto; align-items: center; gap: 2px var(--space-3); }
 .head h1 { grid-column: 1; }
 .sentence { display: flex; gap: var(--space-2); grid-area: 2 / 1; font-size: var(--text-l); overflow-wrap: anywhere; }

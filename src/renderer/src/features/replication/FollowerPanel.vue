@@ -104,6 +104,6 @@ h2 { font-size: var(--text-m); font-weight: var(--weight-strong); color: var(--t
 .silent .sign::before, .unknown .sign::before { content: '?'; }
 .follower.silent { border-color: var(--state-lost); }
 .follower.silent .words { color: var(--state-lost); }
-.chart { height: 150px; padding: 0 var(--space-2) var(--space-2) 0; }
+.chart { display: grid; flex: 1 0 110px; padding: 0 var(--space-2) var(--space-2) 0; }
 .none { display: grid; place-items: center; height: 100%; color: var(--text-3); font-size: var(--text-s); }
 </style>

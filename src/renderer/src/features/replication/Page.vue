@@ -82,9 +82,10 @@ function toggle(id: string): void {
 </template>
 
 <style scoped>
-.page { display: flex; flex-direction: column; gap: var(--space-3); padding: var(--space-3) var(--space-4) var(--space-4); }
+.page { display: flex; flex-direction: column; gap: var(--space-3); min-height: 100%; padding: var(--space-3) var(--space-4) var(--space-4); }
 .bar { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2) var(--space-3); }
 .leader { color: var(--text-2); }
 .choose { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-1); font-size: var(--text-s); color: var(--text-2); }
-.panels { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 380px), 1fr)); gap: var(--space-3); }
+.panels { display: grid; flex: 1; grid-auto-rows: 1fr; gap: var(--space-3); }
+@media (min-width: 900px) { .panels:has(> :nth-child(4)) { grid-template-columns: repeat(2, minmax(0, 1fr)); } }
 </style>

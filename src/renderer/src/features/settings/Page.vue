@@ -4,7 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Settings } from '../../../../contract/system'
 import { useFormat, useSystem, useToasts } from '../../composables'
-import BrowserPermission from '../../composables/system/BrowserPermission.vue'
+import BrowserPermission from '../../composables/incidents/BrowserPermission.vue'
 import { CopyButton, AgeText, Field, LoadingState, NumberInput, Panel, Segmented, Select, Switch } from '../../ui'
 
 const { t } = useI18n()

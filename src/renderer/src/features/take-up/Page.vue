@@ -52,7 +52,7 @@ async function submit(): Promise<void> {
 
 <style scoped>
 .page, .fields { display: grid; gap: var(--space-4); }
-.page { max-width: 640px; margin: 0 auto; padding: var(--space-4); }
+.page { max-width: 640px; margin: 0 auto; padding: max(var(--space-4), 50vh - 340px) var(--space-4) var(--space-4); }
 .intro { color: var(--text-2); }
 .foot { display: grid; grid-template-columns: minmax(0, 1fr) auto auto; align-items: center; gap: var(--space-2); }
 </style>

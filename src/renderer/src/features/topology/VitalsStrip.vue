@@ -79,5 +79,10 @@ b { font-size: var(--figure-m); font-weight: var(--weight-medium); line-height: 
 .title { grid-column: 1 / -1; font-weight: var(--weight-medium); color: var(--text-2); }
 .note { text-align: right; }
 .none { color: var(--text-3); }
+@media (min-height: 1000px) {
+  .vitals { grid-template: repeat(2, minmax(0, 1fr)) / repeat(3, minmax(112px, 1fr)); height: 33vh; }
+  .tile:nth-child(4) { border-left: 0; }
+  .tile:nth-child(n + 4) { border-top: 1px solid var(--line); }
+}
 @media (max-height: 520px) { .vitals { display: none; } }
 </style>

@@ -11,6 +11,7 @@ export default {
       members: 'Alerts about these members are silenced. You are still told if the cluster loses its quorum.',
       rule: 'Matching alerts leave every count. All other rules ring.',
     },
+    noneHint: 'A silence keeps alerts of a cluster, a member or a rule from ringing until a time that you set. They are still recorded.',
     standing: 'In force and planned', all: 'Silences and maintenance', none: 'Nothing is silenced, and no maintenance is planned.', edit: 'Edit', end: 'End',
     times: { inForce: 'until {until}', maintenance: 'maintenance {from} to {until}', over: 'ended {until}' },
     notSet: 'The silence was not set', notEnded: 'The silence was not ended',

@@ -13,6 +13,7 @@ export default {
       members: '这些成员的告警不再计数。整个集群的告警照常提醒。',
       rule: '匹配的告警不再计数。其他规则照常提醒。',
     },
+    noneHint: '静默让某个集群、成员或规则的告警在你设定的时间之前不再通知。告警仍会被记录。',
     standing: '生效中和已计划', all: '静默与维护', none: '没有静默，也没有计划中的维护。', edit: '编辑', end: '结束',
     times: { inForce: '至 {until}', maintenance: '维护 {from} 至 {until}', over: '已于 {until} 结束' },
     notSet: '静默未能设置', notEnded: '静默未能结束',

@@ -3,8 +3,8 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Button } from '../../ui'
+import { useSystem } from '../system/system'
 import { useTime } from '../time/time'
-import { useSystem } from './system'
 
 const { t } = useI18n()
 const [system, time] = [useSystem(), useTime()]
