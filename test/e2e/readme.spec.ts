@@ -3,11 +3,18 @@ import type { Page } from '@playwright/test'
 import { expect, screenshotPath, test } from './support'
 import { allAgree, AT_RISK, goTo, leaderOf, QUORATE, sentence, startLoad, startLocalCluster } from './support/story'
 
+async function completedOn(page: Page): Promise<number> {
+  const text = await page.locator('dl').getByText('Completed', { exact: true }).locator('xpath=following-sibling::dd').innerText()
+  return Number(text.replace(/\D/g, ''))
+}
 
 async function pictureOf(page: Page, name: string): Promise<void> {
   await page.mouse.move(0, 0)
   await page.screenshot({ path: screenshotPath(`readme-${name}`) })
 }
+
+// The pictures are taken in a browser, which would else ask for it on the Incidents page.
+test.beforeEach(({ quorate }) => quorate.page.context().grantPermissions(['notifications']))
 
 test('a cluster under load that lost its leader once, in pictures', { tag: '@pictures' }, async ({ quorate }) => {
   test.setTimeout(180_000)
@@ -17,8 +24,7 @@ test('a cluster under load that lost its leader once, in pictures', { tag: '@pic
   await expect(sentence(page)).toHaveText(QUORATE)
   await goTo(page, 'Lab')
   await startLoad(page)
-  const completed = page.locator('dl').getByText('Completed', { exact: true }).locator('xpath=following-sibling::dd')
-  const completedNow = async (): Promise<number> => Number((await completed.innerText()).replace(/\D/g, '') || '0')
+  const completedNow = (): Promise<number> => completedOn(page)
   await expect.poll(completedNow, { timeout: 60_000 }).toBeGreaterThan(3_000)
   const leader = await leaderOf(page)
   const actions = page.getByRole('group', { name: `Actions on ${leader}` })
@@ -41,8 +47,13 @@ test('a cluster under load that lost its leader once, in pictures', { tag: '@pic
   await goTo(page, 'Replication')
   await expect(page.locator('canvas').first()).toBeVisible()
   await picture('replication')
+  await goTo(page, 'Health')
+  await expect(page.locator('canvas')).toHaveCount(6)
+  await picture('health')
   await goTo(page, 'Topology')
   await page.getByRole('button', { name: 'Messages', exact: true }).click()
+  await expect(page.getByRole('region', { name: 'Nothing open' })).toBeVisible()
+  await expect(page.locator('.vitals canvas')).toHaveCount(6)
   await picture('topology')
   await page.getByRole('link', { name: 'Simulator' }).click()
   await page.getByRole('button', { name: 'Play', exact: true }).click()
@@ -59,6 +70,8 @@ test('a cluster under load that lost its leader once, in pictures', { tag: '@pic
 test('a PBFT cluster with a liar in it, in a picture', { tag: '@pictures' }, async ({ quorate }) => {
   test.setTimeout(120_000)
   const { page } = quorate
+  await startLocalCluster(page)
+  await page.evaluate(() => { location.hash = '#/welcome' })
   await page.getByRole('radio', { name: 'PBFT' }).click()
   await page.getByRole('button', { name: 'Start a local 4-node cluster' }).click()
   await expect(sentence(page)).toHaveText(allAgree(4), { timeout: 60_000 })
@@ -66,5 +79,9 @@ test('a PBFT cluster with a liar in it, in a picture', { tag: '@pictures' }, asy
   await startLoad(page)
   await page.getByLabel(`Behaviour of ${await leaderOf(page)}`).selectOption({ label: 'Equivocates' })
   await expect(sentence(page)).toHaveText(/^Writes go on\. .* n\d has broken the protocol/, { timeout: 60_000 })
+  await expect.poll(() => completedOn(page), { timeout: 60_000 }).toBeGreaterThan(1_500)
   await pictureOf(page, 'pbft')
+  await page.getByRole('link', { name: 'Overview', exact: true }).click()
+  await expect(page.getByRole('region', { name: 'Latest incidents' })).toContainText('Lab')
+  await pictureOf(page, 'overview')
 })
