@@ -22,7 +22,7 @@ import PartitionEditor from './PartitionEditor.vue'
 import { faultRows } from './faults'
 import { linkFaultOf } from './model'
 import { useLoad } from './useLoad'
-import { useSteady } from './useSteady'
+import { useSteady } from '../../composables/moments/useSteady'
 
 const VIEWS = ['cockpit', 'links', 'options'] as const
 const props = defineProps<{ clusterId: string }>()

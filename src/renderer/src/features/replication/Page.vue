@@ -9,6 +9,7 @@ import { provideCrosshair } from '../../composables/charts/useCrosshair'
 import { useMarks } from '../../composables/charts/useMarks'
 import { useSeries } from '../../composables/charts/useSeries'
 import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
+import { useSteady } from '../../composables/moments/useSteady'
 import { Button, EmptyState, FailureNotice, LoadingState, Segmented } from '../../ui'
 import FollowerPanel from './FollowerPanel.vue'
 import { chartedOf, CHARTS_MAX, followersOf, LAG_METRICS, linesOf, type LagUnit } from './model'
@@ -27,20 +28,23 @@ const range = useTimeRange(spanMs, props.clusterId)
 const history = useSeries(props.clusterId, computed(() => [LAG_METRICS[unit.value]]), range)
 
 const members = computed(() => derivation.value?.topology.nodes ?? [])
-const nameOf = (id: string): string => members.value.find((node) => node.id === id)?.name ?? id
+const names = useSteady(() => members.value.map(({ id, name }) => ({ id, name })))
+const nameOf = (id: string): string => names.value.find((node) => node.id === id)?.name ?? id
 const followers = computed(() => followersOf(members.value, derivation.value?.lag ?? [], history.series.value ?? []))
 const leaderId = computed(() => (derivation.value && 'value' in derivation.value.leader ? derivation.value.leader.value : null))
 /** One colour for the words of one member, in every panel. */
-const reporterOf = (id: string): { label: string; colour: number } => ({ label: t('replication.by', { name: nameOf(id) }), colour: Math.max(0, members.value.findIndex((node) => node.id === id)) + 1 })
+const reporterOf = (id: string): { label: string; colour: number } => ({ label: t('replication.by', { name: nameOf(id) }), colour: Math.max(0, names.value.findIndex((node) => node.id === id)) + 1 })
 const chosen = ref<ReadonlySet<string> | null>(null)
-const charted = computed(() => chartedOf(followers.value.map((one) => one.id), chosen.value))
+const charted = useSteady(() => chartedOf(followers.value.map((one) => one.id), chosen.value))
+/** Apart from the lag, so that the charts are not drawn again with each observation. */
+const linesById = computed(() => new Map(charted.value.map((id) => [id, linesOf(history.series.value ?? [], LAG_METRICS[unit.value], id, reporterOf)])))
 const panels = computed(() =>
   followers.value.filter((one) => charted.value.includes(one.id)).map((one) => ({
     ...one, lag: derivation.value?.lag.find((lag) => lag.nodeId === one.id) ?? null,
-    lines: linesOf(history.series.value ?? [], LAG_METRICS[unit.value], one.id, reporterOf),
+    lines: linesById.value.get(one.id) ?? [],
   })),
 )
-const ceiling = computed(() => sharedCeiling(panels.value.map(({ lines }) => lines), range.value.fromMs, range.value.toMs))
+const ceiling = computed(() => sharedCeiling([...linesById.value.values()], range.value.fromMs, range.value.toMs))
 const { marks } = useMarks(props.clusterId, range)
 function toggle(id: string): void {
   const next = new Set(charted.value)
