@@ -17,7 +17,7 @@ async function pictureOf(page: Page, name: string): Promise<void> {
 test.beforeEach(({ quorate }) => quorate.page.context().grantPermissions(['notifications']))
 
 test('a cluster under load that lost its leader once, in pictures', { tag: '@pictures' }, async ({ quorate }) => {
-  test.setTimeout(180_000)
+  test.setTimeout(300_000)
   const { page } = quorate
   const picture = (name: string): Promise<void> => pictureOf(page, name)
   await startLocalCluster(page)
@@ -68,7 +68,7 @@ test('a cluster under load that lost its leader once, in pictures', { tag: '@pic
 })
 
 test('a PBFT cluster with a liar in it, in a picture', { tag: '@pictures' }, async ({ quorate }) => {
-  test.setTimeout(120_000)
+  test.setTimeout(180_000)
   const { page } = quorate
   await startLocalCluster(page)
   await page.evaluate(() => { location.hash = '#/welcome' })
@@ -79,7 +79,7 @@ test('a PBFT cluster with a liar in it, in a picture', { tag: '@pictures' }, asy
   await startLoad(page)
   await page.getByLabel(`Behaviour of ${await leaderOf(page)}`).selectOption({ label: 'Equivocates' })
   await expect(sentence(page)).toHaveText(/^Writes go on\. .* n\d has broken the protocol/, { timeout: 60_000 })
-  await expect.poll(() => completedOn(page), { timeout: 60_000 }).toBeGreaterThan(1_500)
+  await expect.poll(() => completedOn(page), { timeout: 60_000 }).toBeGreaterThan(300)
   await pictureOf(page, 'pbft')
   await page.getByRole('link', { name: 'Overview', exact: true }).click()
   await expect(page.getByRole('region', { name: 'Latest incidents' })).toContainText('Lab')

@@ -126,7 +126,7 @@ onScopeDispose(router.afterEach(({ query }) => follow(query)))
 .column { display: flex; flex: 1 1 330px; flex-direction: column; gap: var(--space-3); min-width: 0; }
 .column > :last-child { flex-grow: 1; }
 .sparse { flex: none; }
-.glance { flex-grow: 1; min-height: 240px; max-height: 60vh; contain: size; }
+.incidents .glance { display: grid; flex: 1 0 240px; grid-template: auto minmax(0, 1fr) / minmax(0, 1fr); max-height: 60vh; contain: size; }
 .wide { flex: 6 1 520px; }
 .rules .wide { flex-basis: 860px; }
 </style>

@@ -143,7 +143,7 @@ useKeys('', [
 </template>
 
 <style scoped>
-.page { display: flex; flex-direction: column; gap: var(--space-3); padding: var(--space-3) var(--space-4) var(--space-4); height: 100%; overflow: auto; }
+.page { position: relative; display: flex; flex-direction: column; gap: var(--space-3); padding: var(--space-3) var(--space-4) var(--space-4); height: 100%; overflow: auto; }
 h1 { display: flex; align-items: center; gap: var(--space-2); }
 .intro { max-width: 90ch; color: var(--text-3); font-size: var(--text-s); }
 .columns { display: grid; grid-template-columns: 280px minmax(0, 1fr); gap: var(--space-4); align-items: start; }
