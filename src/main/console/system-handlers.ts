@@ -12,6 +12,9 @@ export interface SystemHandlersOptions {
   readonly status: () => SystemStatus
 }
 
+/** The history grows without telling anybody. */
+const STATUS_EVERY_MS = 30_000
+
 export function systemHandlers({ notices, settings, statuses, status }: SystemHandlersOptions): Handlers<typeof systemContract> {
   return {
     'system.status': () => ok(status()),
@@ -20,7 +23,12 @@ export function systemHandlers({ notices, settings, statuses, status }: SystemHa
     'system.setSettings': (change) => settings.change(change),
     'system.watch': (_input, sink) => {
       sink.push(status())
-      return ok(statuses.subscribe((each) => sink.push(each)))
+      const timer = setInterval(() => sink.push(status()), STATUS_EVERY_MS).unref()
+      const unsubscribe = statuses.subscribe((each) => sink.push(each))
+      return ok(() => {
+        clearInterval(timer)
+        unsubscribe()
+      })
     },
   }
 }
