@@ -83,7 +83,7 @@ export function cardOf(kept: Case): Incident {
     cost.leaderlessSinceMs === null ? kept.outcome : words('incident.leaderless'),
     costInWords(cost),
     unseenMs > 0 ? words('incident.unseen', { forMs: unseenMs }) : null,
-    kept.isCutShort ? words('incident.cut-short') : null,
+    kept.isCutShort && untilMs !== null ? words('incident.cut-short') : null,
   ]
   return {
     id, clusterId, sinceMs, untilMs, need: kept.needsYou ? 'needs-you' : 'watch', cause: head.cause, nodeIds: head.nodeIds, faultIds, alertIds, what: what.filter((each) => each !== null),

@@ -29,6 +29,15 @@ export interface IncidentPorts {
 /** A row that was damaged is left out. */
 const casesIn = (rows: readonly unknown[] = []): Case[] => rows.filter((row) => v.is(caseSchema, row))
 
+/** In a long list the older incidents come without their details. */
+function inOneMessage(newestFirst: readonly Incident[]): Incident[] {
+  let bytes = 0
+  return newestFirst.map((incident) => {
+    bytes += Buffer.byteLength(JSON.stringify(incident))
+    return bytes <= INCIDENT_LIMITS.detailedBytesMax ? incident : { ...incident, parts: [], alertIds: [], faultIds: incident.faultIds.slice(0, 1) }
+  })
+}
+
 export class Incidents {
   private readonly ports: IncidentPorts
   private readonly books = new Map<string, Book>()
@@ -45,7 +54,7 @@ export class Incidents {
   }
 
   readonly handlers = {
-    'incidents.list': (query) => ok(this.list(query)),
+    'incidents.list': (query) => ok(inOneMessage(this.list(query))),
     'incidents.watch': (_input, sink) => {
       const push = (incident: Incident): void => sink.push(incident, incident.id)
       for (const kept of this.open()) push(cardOf(kept))

@@ -31,6 +31,8 @@ export const INCIDENT_LIMITS = {
   namesShownMax: 7,
   /** Of one cluster; further signs wait. */
   openMax: 50,
+  /** Of a list: half of what one message may hold. */
+  detailedBytesMax: 2 * 1024 * 1024,
   /** Incidents that stay in memory, for the time in which the history cannot be written. */
   rememberedMax: 200,
 } as const
