@@ -8,7 +8,7 @@ import type { MemberState } from './types'
 const REIGNS_MAX = 16
 
 export interface Beginnings {
-  /** The last moment in which so many voters were seen that no leader could have gone unnoticed; null if there was none. */
+  /** The last moment in which enough voters answered to reveal any leader; null if that never happened. */
   readonly watchedAtMs: number | null
   /** By `reignKey`: when it was first named; null if it began unseen. */
   readonly reigns: ReadonlyMap<string, number | null>

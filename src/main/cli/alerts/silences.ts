@@ -72,7 +72,7 @@ async function end(silenceId: string, { client }: Records): Promise<Result<Outco
 export const silenceCommands = (dataDirectory: string, finish: Finish): Command[] => [
   recordsCommand('silence', 'quiet alerts for a time, now or in a maintenance window', dataDirectory)
     .requiredOption('--for <span>', 'how long: 30m, 2h, 7d')
-    .requiredOption('--reason <text>', 'why, for whoever finds it')
+    .requiredOption('--reason <text>', 'why the alerts are silenced')
     .option('--from <time>', 'begin later: after a span (3h), or at a time (2030-01-31T13:00)')
     .option('--cluster <name>', 'only this cluster')
     .option('--member <id>', 'only this member, by id or name; may be repeated', (text, before: readonly string[] = []) => [...before, ...text.split(',')])

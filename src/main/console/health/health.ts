@@ -156,7 +156,7 @@ export class Health {
     return thresholdsOf([...this.rules.of(clusterId).values()], base)
   }
 
-  /** The rule as it holds for a cluster; null if there is none of this code. */
+  /** The rule as it holds for a cluster; null if no rule has this code. */
   rule(clusterId: string, code: string): AlertRule | null {
     return this.rules.of(clusterId).get(code) ?? null
   }

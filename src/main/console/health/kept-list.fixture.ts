@@ -1,7 +1,7 @@
 import { ok } from '../../../core/base'
 import type { KeptList } from './kept-list'
 
-/** Opens lists in `files`, which outlives whoever opened them. */
+/** Opens lists in `files`, which stays when a test restarts the console. */
 export const keptIn = (files: Map<string, unknown[]>) => (name: string): KeptList => ({
   isNew: !files.has(name),
   get: () => files.get(name) ?? [],

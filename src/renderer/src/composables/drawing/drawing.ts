@@ -57,7 +57,7 @@ export function weightOf(rttMs: Measured<number>): number {
   return Math.round(Math.max(1, Math.min(4, 3.4 - Math.log10(Math.max(0.05, rttMs)) * 0.9)) * 10) / 10
 }
 
-/** Making a format costs far more than using it, and every link is written anew with every answer. */
+/** Making a format costs far more than using it, and every link is formatted again with every answer. */
 const formats = new Map<string, Intl.NumberFormat>()
 function formatOf(locale: string, options: Intl.NumberFormatOptions): Intl.NumberFormat {
   const key = JSON.stringify([locale, options])

@@ -16,7 +16,7 @@ export function valueOf(row: Row, said: NodeObservation | undefined): Measured<n
   return isUnknown(value) ? value : shown(row, Number(value), said.atMs)
 }
 
-/** The peaks of one member. Gaps are judged by how often the member was asked: a figure that is seldom told must not become a line. */
+/** The peaks of one member. Gaps are judged by how often the member was asked: a figure that is rarely reported must not become a line. */
 export function pointsOf(row: Row, ofMember: readonly SeriesPoints[]): readonly ChartPoint[] {
   const series = ofMember.find(({ key }) => key.metric === row.metric)
   if (series === undefined) return []

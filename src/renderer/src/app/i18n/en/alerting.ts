@@ -3,7 +3,7 @@ export default {
   silences: {
     silence: 'Silence', maintenance: 'Maintenance', close: 'Close the form', what: 'What', cluster: 'Cluster', rule: 'Rule', members: 'Members',
     allClusters: 'all clusters', allRules: 'all rules', allMembers: 'all members', from: 'From', until: 'Until', endsAt: 'Ends at', choose: 'Choose…', lasts: 'for {span}',
-    reason: 'Reason', reasonPlaceholder: 'Why, for whoever finds it', set: 'Silence until {until}', plan: 'Plan {from} to {until}',
+    reason: 'Reason', reasonPlaceholder: 'Why the alerts are silenced', set: 'Silence until {until}', plan: 'Plan {from} to {until}',
     flaws: { incomplete: 'Give a whole date and time.', backwards: 'The end must be in the future, and after the start.', far: 'A silence ends within a year.', reason: 'A silence needs a reason.' },
     quiets: 'Quiets {count} of {n} alert now. | Quiets {count} of {n} alerts now.', quiet: 'Quiets: {what}', rings: 'Still rings: {what}', more: 'And {n} more.',
     reach: {
