@@ -8,7 +8,7 @@
  *   node sshd.mjs stop|start|freeze|thaw|new-key NAME --dir DIR
  *   node sshd.mjs down --dir DIR
  *
- * DIR/bench.json tells programs what there is; two benches at a time need two --port. As root each server runs in namespaces of its own, so that it looks like a machine:
+ * DIR/bench.json tells programs what there is; two benches at a time need two --port, or two --block (127.BLOCK.x.x). As root each server runs in namespaces of its own, so that it looks like a machine:
  * its own home, /tmp, host name and process list, and `stop` ends everything that was started on it. Otherwise, and with --plain,
  * the servers are ordinary processes of yours that share the system, and only HOME differs. Needs Linux, ssh, sshd and ssh-keygen.
  */
@@ -163,7 +163,7 @@ function writePasswordFiles(dir) {
   writeFileSync(path.join(etc, 'sshd'), 'auth required pam_unix.so\naccount required pam_unix.so\nsession required pam_permit.so\n')
 }
 
-async function up({ dir, hosts, jumps, port, plain, passwords }) {
+async function up({ dir, hosts, jumps, block, port, plain, passwords }) {
   if (SSHD === undefined) throw new Error('There is no sshd here. On Debian: apt-get install openssh-server')
   if (existsSync(path.join(dir, 'bench.json'))) throw new Error(`${dir} holds a bench already: run down first`)
   const isolated = !plain && canIsolate()
@@ -177,7 +177,7 @@ async function up({ dir, hosts, jumps, port, plain, passwords }) {
 
   const machine = (name, isJump, number) => ({
     // Every address of 127/8 is this machine, so each server has its own without any set-up.
-    name, isJump, address: `127.66.${isJump ? 1 : 2 + Math.floor((number - 1) / 250)}.${1 + ((number - 1) % 250)}`, port,
+    name, isJump, address: `127.${block}.${isJump ? 1 : 2 + Math.floor((number - 1) / 250)}.${1 + ((number - 1) % 250)}`, port,
     folder: path.join(dir, name), hostKey: '', pid: null,
   })
   const bench = {
@@ -221,12 +221,12 @@ const { values, positionals: [action, name] } = parseArgs({
   allowPositionals: true,
   options: {
     dir: { type: 'string' }, hosts: { type: 'string', default: '3' }, jumps: { type: 'string', default: '2' }, port: { type: 'string', default: '22022' },
-    plain: { type: 'boolean', default: false }, passwords: { type: 'boolean', default: false },
+    block: { type: 'string', default: '66' }, plain: { type: 'boolean', default: false }, passwords: { type: 'boolean', default: false },
   },
 })
 const ACTIONS = ['up', 'down', 'stop', 'start', 'freeze', 'thaw', 'new-key']
 if (values.dir === undefined || !ACTIONS.includes(action)) {
-  console.error(`Usage: sshd.mjs ${ACTIONS.join('|')} [NAME] --dir DIR [--hosts N] [--jumps N] [--port N] [--plain] [--passwords]`)
+  console.error(`Usage: sshd.mjs ${ACTIONS.join('|')} [NAME] --dir DIR [--hosts N] [--jumps N] [--block N] [--port N] [--plain] [--passwords]`)
   process.exit(2)
 }
 try {

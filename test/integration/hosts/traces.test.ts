@@ -2,13 +2,13 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Duplex } from 'node:stream'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { beforeAll, describe, expect, it } from 'vitest'
 import { toJson } from '../../../src/core/base'
 import { enterHost, readPrograms } from '../../../src/main/console/hosts/remote/enter'
 import type { Connection } from '../../../src/main/ssh'
 import { built } from '../support/built'
 import { startConsole, value } from '../support/console'
-import { mayHaveHosts, openWay, startHosts, type SshHosts } from '../support/ssh-hosts'
+import { mayHaveHosts, openWay, startSharedHosts, type SshHosts } from '../support/ssh-hosts'
 import { configOf, makeKey, startTestServer } from '../support/ssh-server'
 import { until } from '../support/until'
 
@@ -30,7 +30,7 @@ function uploadingInPairs(connection: Connection): Connection {
 
 describe.skipIf(!mayHaveHosts())('a host whose home folder runs no programs (noexec)', () => {
   let hosts: SshHosts
-  beforeAll(() => { hosts = startHosts(1, 0, afterAll) })
+  beforeAll(() => startSharedHosts(1, 0, (started) => { hosts = started }))
   const inside = (script: string): string => hosts.inside('host1', script).trim()
   const enter = async (connection: Connection, told: string[] = []) => enterHost(connection, await readPrograms(path.dirname(built.agentEntry), 'test'), (text) => void told.push(text))
   const connect = async (): Promise<Connection> => value(await openWay(hosts.config).network.connect('host1'))

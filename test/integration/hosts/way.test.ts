@@ -3,15 +3,15 @@ import { execFileSync, spawn } from 'node:child_process'
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { text } from 'node:stream/consumers'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { value } from '../support/console'
 import { run } from '../support/quorate'
-import { certified, mayHaveHosts, openWay, printed, startHosts, type SshHosts } from '../support/ssh-hosts'
+import { certified, mayHaveHosts, openWay, printed, startSharedHosts, type SshHosts } from '../support/ssh-hosts'
 import { until } from '../support/until'
 
 describe.skipIf(!mayHaveHosts())('a host behind a jump host', () => {
   let hosts: SshHosts
-  beforeAll(() => { hosts = startHosts(2, 1, afterAll) })
+  beforeAll(() => startSharedHosts(2, 1, (started) => { hosts = started }))
 
   /** The usual configuration with these changes, as a file. */
   function configWith(change: (text: string) => string): string {

@@ -3,7 +3,7 @@ import os from 'node:os'
 import path from 'node:path'
 import { onTestFinished } from 'vitest'
 
-/** A folder of its own for the test that runs, removed when it ends. With `afterAll` it is there for all tests of a file. */
+/** A folder of its own for the test that runs, removed when it ends. `whenOver` may keep it longer. */
 export function temporaryFolder(whenOver: (end: () => void) => void = onTestFinished): string {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'quorate-test-'))
   whenOver(() => { fs.rmSync(folder, { recursive: true, force: true }) })

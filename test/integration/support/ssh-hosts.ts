@@ -47,10 +47,21 @@ export interface SshHosts {
 /** What the tool writes begins so. */
 const OWN_LINES = 'ListenAddress'
 
-/** Each run has the same addresses, so two at a time need ports of their own. */
-let port = 22_100 + 10 * (process.pid % 1_000)
+/**
+ * The process id chooses the addresses and the ports together, so that no test meets the server of another and refuses its key. The ports lie below
+ * those that members get.
+ */
+const BLOCK = 2 + (process.pid % 250)
+let port = 10_000 + 20 * (Math.floor(process.pid / 250) % 500)
 
-/** `host1`, `host2` …, behind `jump1` and `jump2`. They end with the test, or with the file (`afterAll`). */
+/** For `beforeAll`, whose result ends them: vitest never calls an `afterAll` that is registered that late. */
+export function startSharedHosts(hosts: number, jumps: number, take: (started: SshHosts) => void): () => void {
+  const ends: (() => void)[] = []
+  take(startHosts(hosts, jumps, (end) => void ends.unshift(end)))
+  return () => { for (const end of ends) end() }
+}
+
+/** `host1`, `host2` …, behind `jump1` and `jump2`. They end with the test. */
 export function startHosts(hosts = 3, jumps = 2, whenOver: (end: () => void) => void = onTestFinished): SshHosts {
   const folder = path.join(temporaryFolder(whenOver), 'ssh')
   port += 1
@@ -60,7 +71,7 @@ export function startHosts(hosts = 3, jumps = 2, whenOver: (end: () => void) => 
     if (existsSync(folder)) run('down')
     rmSync(folder, { recursive: true, force: true })
   })
-  run('up', '--hosts', String(hosts), '--jumps', String(jumps), '--port', String(port))
+  run('up', '--hosts', String(hosts), '--jumps', String(jumps), '--block', String(BLOCK), '--port', String(port))
   const pidOf = (name: string): number => {
     const bench = JSON.parse(readFileSync(path.join(folder, 'bench.json'), 'utf8')) as { hosts: { name: string; pid: number }[] }
     return bench.hosts.find((each) => each.name === name)?.pid ?? 0
