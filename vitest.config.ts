@@ -24,8 +24,8 @@ export default defineConfig({
     // The default leaves one core to the user, which is half of a small machine.
     maxWorkers: '100%',
     projects: [
-      { extends: true, test: { name: 'unit', environment: 'node', include: UNIT, exclude: MOCKING, isolate: false, unstubEnvs: true } },
-      { extends: true, test: { name: 'mocking', environment: 'node', include: MOCKING } },
+      { extends: true, test: { name: 'unit', environment: 'node', include: UNIT, exclude: MOCKING, isolate: false, unstubEnvs: true, setupFiles: './test/patience.ts' } },
+      { extends: true, test: { name: 'mocking', environment: 'node', include: MOCKING, setupFiles: './test/patience.ts' } },
       { extends: true, plugins: [vue()], test: { name: 'renderer', environment: 'happy-dom', include: ['src/renderer/**/*.test.ts'] } },
       { extends: true, plugins: [bundledTests()], test: { name: 'simulation', environment: 'node', include: ['test/simulation/**/*.test.ts'], testTimeout: 1_500_000 } },
       { extends: true, test: { name: 'architecture', environment: 'node', include: ['test/architecture/**/*.test.ts'] } },

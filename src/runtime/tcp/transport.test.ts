@@ -49,7 +49,7 @@ async function members(count: number): Promise<TcpMember[]> {
 }
 
 const connected = (each: Node, peerId: string): Promise<void> =>
-  vi.waitFor(() => { expect(each.transport.statistics().find((link) => link.peerId === peerId)).toMatchObject({ connected: true, rttMs: expect.any(Number) as number }) }, 5_000)
+  vi.waitFor(() => { expect(each.transport.statistics().find((link) => link.peerId === peerId)).toMatchObject({ connected: true, rttMs: expect.any(Number) as number }) })
 
 interface Guest {
   readonly socket: net.Socket
@@ -146,7 +146,7 @@ test('a member of another machine is reached over TLS', async () => {
   const [one, two] = [await node('n1', far), await node('n2', far)]
   await connected(one, 'n2')
   one.transport.send('n2', Buffer.alloc(3 * 1024 * 1024, 'x'))
-  await vi.waitFor(() => { expect(two.received[0]?.length).toBe(3 * 1024 * 1024 + 3) }, 5_000)
+  await vi.waitFor(() => { expect(two.received[0]?.length).toBe(3 * 1024 * 1024 + 3) })
 })
 
 const ANSWERS = 10_000
@@ -166,7 +166,7 @@ test('a client that is reached over TLS gets its last answers from a node that s
   })
   const client = await guest(all[0])
   client.socket.write(framed([Buffer.from('a')]))
-  await vi.waitFor(() => { expect(client.frames).toHaveLength(ANSWERS) }, 5_000)
+  await vi.waitFor(() => { expect(client.frames).toHaveLength(ANSWERS) })
 })
 
 test('where one answer decides nothing, a client has to know the protocol', async () => {
@@ -266,7 +266,7 @@ test('a cut shows as not connected at both ends, and heals', async () => {
   await connected(two, 'n1')
   one.transport.setRules([{ to: 'n2', cut: true, latencyMs: 0, jitterMs: 0, loss: 0, bytesPerSecondMax: null }])
   one.transport.send('n2', Buffer.from('lost'))
-  await vi.waitFor(() => { for (const each of [one, two]) expect(each.transport.statistics()[0]).toMatchObject({ connected: false, rttMs: null }) }, 5_000)
+  await vi.waitFor(() => { for (const each of [one, two]) expect(each.transport.statistics()[0]).toMatchObject({ connected: false, rttMs: null }) })
   one.transport.setRules([])
   await connected(one, 'n2')
   await connected(two, 'n1')

@@ -13,7 +13,12 @@ beforeEach(() => {
 })
 
 const journal = (): string => path.join(folder, 'operation.json')
-const runner = (): Runner => new Runner({ folder: localFolder(folder), nowMs: Date.now, onChange: () => {} })
+/** It is closed before its folder goes: it shows an end before it has written it down. */
+function runner(): Runner {
+  const made = new Runner({ folder: localFolder(folder), nowMs: Date.now, onChange: () => {} })
+  onTestFinished(() => made.close())
+  return made
+}
 const nothing: Work = { kind: 'recover', begin: async () => ok(null) }
 
 /** Replaces n2 by n4, which catches up until it is told that it has. */
