@@ -45,6 +45,12 @@ export class ByteWriter {
     return this.#bytes
   }
 
+  /** So many bytes are about to be written: one step of growth saves copying. */
+  reserve(size: number): this {
+    this.#makeRoom(size)
+    return this
+  }
+
   byte(value: number): this {
     this.#makeRoom(1)[this.at++] = value
     return this

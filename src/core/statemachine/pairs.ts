@@ -3,16 +3,14 @@ import type { ByteReader } from '../base'
 import { FingerprintSum, type Print } from './fingerprint-sum'
 import { Fingerprint } from './hash'
 import type { PairOperation } from './operations'
-import { OrderedKeys } from './ordered-keys'
+import { Pages } from './pages'
 import type { Pair } from './replies'
 import { readSorted, type SnapshotWriter } from './snapshot'
 
 /** Bytes that appending may make of one value: it must fit into one reply. */
 export const VALUE_BYTES_MAX = 256 * 1024
 
-interface Stored extends Print {
-  readonly value: Uint8Array
-}
+const printOf = (key: string, value: Uint8Array): Print => new Fingerprint().text(key).bytes(value).finish()
 
 export interface Range {
   readonly prefix: string
@@ -22,31 +20,30 @@ export interface Range {
 }
 
 export class Pairs {
-  readonly #pairs = new Map<string, Stored>()
-  readonly #keys = new OrderedKeys()
+  readonly #pairs = new Pages()
   readonly #sum = new FingerprintSum()
 
   get size(): number {
     return this.#pairs.size
   }
 
+  /** A view, good until the next change. */
   get(key: string): Uint8Array | undefined {
-    return this.#pairs.get(key)?.value
+    return this.#pairs.get(key)
   }
 
   operate(operation: PairOperation): 'done' | 'not-found' | 'mismatch' | 'limit-reached' {
     const { key } = operation
     switch (operation.kind) {
-      // A copy: the command is a view of a frame that would otherwise stay in memory with the value.
       case 'put':
-        this.#put(key, operation.value.slice())
+        this.#put(key, operation.value)
         return 'done'
       case 'delete': return this.#delete(key) ? 'done' : 'not-found'
       case 'append': return this.#append(key, operation.value)
       case 'compare-and-swap':
         if (!isSame(this.get(key) ?? null, operation.expected)) return 'mismatch'
         if (operation.value === null) this.#delete(key)
-        else this.#put(key, operation.value.slice())
+        else this.#put(key, operation.value)
         return 'done'
     }
   }
@@ -64,19 +61,17 @@ export class Pairs {
 
   #put(key: string, value: Uint8Array): void {
     const old = this.#pairs.get(key)
-    if (old) this.#sum.subtract(old)
-    else this.#keys.add(key)
-    const print = new Fingerprint().text(key).bytes(value).finish()
-    this.#pairs.set(key, { value, a: print.a, b: print.b })
-    this.#sum.add(print)
+    if (old) this.#sum.subtract(printOf(key, old))
+    if (old?.length === value.length) old.set(value)
+    else this.#pairs.set(key, value)
+    this.#sum.add(printOf(key, value))
   }
 
   #delete(key: string): boolean {
     const old = this.#pairs.get(key)
     if (!old) return false
-    this.#sum.subtract(old)
+    this.#sum.subtract(printOf(key, old))
     this.#pairs.delete(key)
-    this.#keys.delete(key)
     return true
   }
 
@@ -85,9 +80,8 @@ export class Pairs {
     const { prefix, from, to } = range
     const pairs: Pair[] = []
     let bytes = 0
-    for (const key of this.#keys.from(from < prefix ? prefix : from)) {
+    for (const [key, value] of this.#pairs.from(from < prefix ? prefix : from)) {
       if (!key.startsWith(prefix) || (to !== null && key >= to)) break
-      const value = (this.#pairs.get(key) as Stored).value
       bytes += key.length + value.length
       if (pairs.length >= limit || (pairs.length > 0 && bytes > bytesMax)) return { pairs, more: true }
       pairs.push({ key, value })
@@ -101,12 +95,11 @@ export class Pairs {
   }
 
   save(out: SnapshotWriter): void {
-    out.varint(this.#pairs.size)
-    for (const key of this.#keys.from('')) out.key(key).sized((this.#pairs.get(key) as Stored).value)
+    this.#pairs.save(out)
   }
 
   load(reader: ByteReader): void {
-    readSorted(reader, (key) => { this.#put(key, reader.sized().slice()) })
+    readSorted(reader, (key) => { this.#put(key, reader.sized()) })
   }
 }
 

@@ -44,7 +44,7 @@ export class SnapshotWriter extends ByteWriter {
   finish(): Uint8Array {
     const { a, b } = checksum(this.bytes)
     for (const lane of [a, b]) for (let shift = 24; shift >= 0; shift -= 8) this.byte((lane >>> shift) & 0xff)
-    return this.bytes.slice()
+    return this.bytes
   }
 }
 

@@ -73,7 +73,8 @@ test.each<[ProtocolName, number]>([['raft', 3], ['paxos', 3], ['pbft', 4]])('%s:
   const ended = { cluster: 0, elsewhere: 0 }
   let reign = before.term
   for (let round = 0; round < 2 * ROUNDS; round += 1) {
-    const where = round % 2 === 0 ? 'elsewhere' : 'cluster'
+    // Neither is always the later one, which meets the larger state.
+    const where = round % 4 === 0 || round % 4 === 3 ? 'elsewhere' : 'cluster'
     writes[where] += await during(where === 'elsewhere' ? elsewhere : cluster.plan.members.map(({ port }) => port))
     const { term } = await waitForLeader(cluster)
     if (term !== reign) ended[where] += 1
