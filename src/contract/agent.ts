@@ -159,7 +159,7 @@ const group = v.object({
   rule: v.exactOptional(v.union([v.picklist(['majority', 'byzantine', 'primary', 'all']), v.object({ read: number, write: number })])),
   role: measured(v.picklist(['leader', 'follower', 'candidate', 'learner', 'observer', 'witness', 'primary', 'standby', 'replica'])),
   fence: measured(v.object({
-    kind: v.picklist(['raft-term', 'ballot', 'view', 'pg-timeline', 'redis-epoch', 'zab-epoch', 'leader-epoch']),
+    kind: v.picklist(['raft-term', 'ballot', 'view', 'pg-timeline', 'redis-epoch', 'zab-epoch', 'leader-epoch', 'configuration']),
     value: v.bigint(), label: v.exactOptional(id),
   })),
   leaderId: measured(v.nullable(id)),
@@ -176,6 +176,13 @@ const group = v.object({
     flow: measured(id),
   })),
   refill: v.exactOptional(v.picklist(['others', 'view', 'checkpoint'])),
+  route: v.exactOptional(v.picklist(['star', 'line'])),
+  purpose: v.exactOptional(v.literal('configuration')),
+  store: v.exactOptional(v.object({
+    onlyHere: v.object({ updates: measured(whole(0)), oldestForMs: measured(number) }),
+    conflicts: v.object({ open: whole(0), settled: whole(0), keys: list(v.object({ key: id, versions: whole(0), sinceAtMs: measured(number) })) }),
+    kept: v.object({ updates: whole(0), waitsFor: list(id) }),
+  })),
 })
 const observation: v.GenericSchema<unknown, NodeObservation> = v.object({
   clusterId: id, nodeId: id, name: id, atMs: number,

@@ -69,6 +69,7 @@ export default {
   'fence.redis-epoch': '纪元',
   'fence.zab-epoch': '纪元',
   'fence.leader-epoch': '领导者纪元',
+  'fence.configuration': '配置',
   'fence.unknown': '纪元未知',
 
   'role.leader': '领导者',

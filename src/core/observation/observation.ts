@@ -52,7 +52,7 @@ export type Role = 'leader' | 'follower' | 'candidate' | 'learner' | 'observer' 
 
 /** What orders reigns. Values compare within one kind and one lineage only. */
 export interface Fence {
-  readonly kind: 'raft-term' | 'ballot' | 'view' | 'pg-timeline' | 'redis-epoch' | 'zab-epoch' | 'leader-epoch'
+  readonly kind: 'raft-term' | 'ballot' | 'view' | 'pg-timeline' | 'redis-epoch' | 'zab-epoch' | 'leader-epoch' | 'configuration'
   readonly value: bigint
   /** How the protocol itself writes it, where that is not the bare number: a ballot as `7.n2`. */
   readonly label?: string
@@ -125,6 +125,30 @@ export type RefillStep = 'others' | 'view' | 'checkpoint'
  */
 export type QuorumRule = 'majority' | 'byzantine' | 'primary' | 'all' | { readonly read: number; readonly write: number }
 
+/** How entries travel if every member has to hold them: from the first member to all others, or from each member to the next. */
+export type Route = 'star' | 'line'
+
+/** How many conflicts an observation names at most, and how much of each key. */
+export const CONFLICTS_TOLD = { countMax: 16, keyCharactersMax: 128 } as const
+
+/** A key with siblings. Observations are recorded, so they hold no values. */
+export interface ConflictBrief {
+  readonly key: string
+  readonly versions: number
+  /** When the newest of its versions was written, by the writer's clock. */
+  readonly sinceAtMs: Measured<number>
+}
+
+/** What a member of a group without a leader says of the updates that it holds. */
+export interface StoreObservation {
+  /** Updates that this member has acknowledged and that no other member is known to hold: what losing its disk would cost. */
+  readonly onlyHere: { readonly updates: Measured<number>; readonly oldestForMs: Measured<number> }
+  /** `open`: keys with siblings, the first of which `keys` names. `settled`: conflicts that a rule has decided since this member started. */
+  readonly conflicts: { readonly open: number; readonly settled: number; readonly keys: readonly ConflictBrief[] }
+  /** Updates or deletions that this member may not forget yet, and the members that have not confirmed the oldest of them. */
+  readonly kept: { readonly updates: number; readonly waitsFor: readonly string[] }
+}
+
 export interface GroupObservation {
   readonly groupId: string
   /** Left out: 'majority'. */
@@ -137,6 +161,12 @@ export interface GroupObservation {
   readonly log: LogObservation
   readonly peers: readonly PeerObservation[]
   readonly refill?: RefillStep
+  /** With a route, the voters of `members` are the configuration, in its order. A member that is left out or joins has the role `learner`. */
+  readonly route?: Route
+  /** This group holds no data: it decides who belongs to the other group of the cluster. */
+  readonly purpose?: 'configuration'
+  /** Only in a group without a leader. `peers` then tells how many of this member's own updates each other member lacks. */
+  readonly store?: StoreObservation
 }
 
 /** A link as measured by the observing member, in the direction from it to `peerId`. */
@@ -161,6 +191,9 @@ export interface Alarm {
 
 /** The code of the alarm that stays with a member that ended because its disk was full. */
 export const NO_SPACE = 'no-space'
+
+/** Codes of alarms about input that a member had to drop or doubt. */
+export const ALARM_CODES = { clockAhead: 'clock-ahead', unknownGroup: 'unknown-group', unknownMember: 'unknown-member' } as const
 
 /** A figure that is left out is not reported. */
 export type Vitals = { readonly [Name in VitalName]?: Measured<number> }

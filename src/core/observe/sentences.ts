@@ -77,6 +77,7 @@ export const SENTENCES = {
   'fence.redis-epoch': [],
   'fence.zab-epoch': [],
   'fence.leader-epoch': [],
+  'fence.configuration': [],
   'fence.unknown': [],
 
   'role.leader': [],

@@ -76,6 +76,7 @@ export const ENGLISH = {
   'fence.redis-epoch': 'epoch',
   'fence.zab-epoch': 'epoch',
   'fence.leader-epoch': 'leader epoch',
+  'fence.configuration': 'configuration',
   'fence.unknown': 'an unknown epoch',
 
   'role.leader': 'leader',

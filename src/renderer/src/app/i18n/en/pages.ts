@@ -10,8 +10,8 @@ export default {
       replica: 'Replica', deposed: 'Deposed', stopped: 'Stopped', killed: 'Killed', down: 'Down', damaged: 'Damaged', refilling: 'Refilling', paused: 'Paused', unknown: 'Unknown',
     },
     nonVoter: 'does not vote', halves: { outgoing: 'votes among the old members only', incoming: 'votes among the new members only' }, stale: 'stale', faulted: 'a fault is in force',
-    epochs: { 'raft-term': 'Term {value}', ballot: 'Ballot {value}', view: 'View {value}', 'pg-timeline': 'Timeline {value}', 'redis-epoch': 'Epoch {value}', 'zab-epoch': 'Epoch {value}', 'leader-epoch': 'Leader epoch {value}' },
-    epochLetter: { 'raft-term': 'T', ballot: 'B', view: 'V', 'pg-timeline': 'TL', 'redis-epoch': 'E', 'zab-epoch': 'E', 'leader-epoch': 'E' },
+    epochs: { 'raft-term': 'Term {value}', ballot: 'Ballot {value}', view: 'View {value}', configuration: 'Configuration {value}', 'pg-timeline': 'Timeline {value}', 'redis-epoch': 'Epoch {value}', 'zab-epoch': 'Epoch {value}', 'leader-epoch': 'Leader epoch {value}' },
+    epochLetter: { 'raft-term': 'T', ballot: 'B', view: 'V', configuration: 'C', 'pg-timeline': 'TL', 'redis-epoch': 'E', 'zab-epoch': 'E', 'leader-epoch': 'E' },
     linkTitle: '{from} to {to}', linkState: { up: 'up', down: 'down', unknown: 'not known' },
     kinds: {
       append: 'append', 'append-request': 'append', 'append-response': 'append reply', heartbeat: 'heartbeat', 'heartbeat-request': 'heartbeat', 'heartbeat-response': 'heartbeat reply',

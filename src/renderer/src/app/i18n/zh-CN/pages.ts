@@ -13,8 +13,8 @@ export default {
       replica: '副本', deposed: '已被取代', stopped: '已停止', killed: '已强制终止', down: '停机', damaged: '已损坏', refilling: '重新填充中', paused: '已暂停', unknown: '未知',
     },
     nonVoter: '无投票权', halves: { outgoing: '仅在旧成员中投票', incoming: '仅在新成员中投票' }, stale: '已过时', faulted: '有故障生效',
-    epochs: { 'raft-term': '任期 {value}', ballot: '投票编号 {value}', view: '视图 {value}', 'pg-timeline': '时间线 {value}', 'redis-epoch': '纪元 {value}', 'zab-epoch': '纪元 {value}', 'leader-epoch': '领导者纪元 {value}' },
-    epochLetter: { 'raft-term': 'T', ballot: 'B', view: 'V', 'pg-timeline': 'TL', 'redis-epoch': 'E', 'zab-epoch': 'E', 'leader-epoch': 'E' },
+    epochs: { 'raft-term': '任期 {value}', ballot: '投票编号 {value}', view: '视图 {value}', configuration: '配置 {value}', 'pg-timeline': '时间线 {value}', 'redis-epoch': '纪元 {value}', 'zab-epoch': '纪元 {value}', 'leader-epoch': '领导者纪元 {value}' },
+    epochLetter: { 'raft-term': 'T', ballot: 'B', view: 'V', configuration: 'C', 'pg-timeline': 'TL', 'redis-epoch': 'E', 'zab-epoch': 'E', 'leader-epoch': 'E' },
     linkTitle: '{from} 到 {to}', linkState: { up: '通', down: '断', unknown: '未知' },
     kinds: {
       append: '追加', 'append-request': '追加', 'append-response': '追加应答', heartbeat: '心跳', 'heartbeat-request': '心跳', 'heartbeat-response': '心跳应答',
