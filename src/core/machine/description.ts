@@ -1,6 +1,7 @@
 /** What a protocol is to its operators and to the programs around it, as data: nobody else asks for the name of a protocol. */
 import type { Fence } from '../observation'
 import type { MemberKind } from './control'
+import type { Level } from './levels'
 
 /** What can be asked of a running group beside reading and writing. */
 export type Operation = 'change-members' | 'transfer-leadership' | 'recover' | 'restart-terms'
@@ -72,6 +73,10 @@ export interface ProtocolDescription {
    * majority. False: members crash at worst, and the answer of one member counts.
    */
   readonly mayLie: boolean
+  /** True: every member takes writes, and no log orders them. */
+  readonly leaderless?: boolean
+  /** Says why a group with these options and this many members cannot give a level; null if it can. Left out: it gives every level. */
+  readonly refusesLevel?: (level: Level, options: Readonly<Partial<Record<string, OptionValue>>>, members: number) => (Unsupported & { readonly code: 'needs-agreement' | 'level-refused' }) | null
   /** Operations a second that a whole cluster on one small machine carries with ease. The load begins with it. */
   readonly easyRatePerSecond: number
   /** The kinds of members that a group may have. */

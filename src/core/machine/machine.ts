@@ -209,8 +209,11 @@ export interface ProtocolMachine {
   receive(from: string, bytes: Uint8Array): string | null
   /** Every token comes back in `apply` or in `refused`. When the node ends, the driver answers for those that the machine still holds. */
   propose(commands: readonly Uint8Array[], tokens: readonly number[]): void
-  /** A linearizable read: `token` comes back in `safeReads` or `droppedReads`, unless the answer is a refusal. */
-  read(token: number): ReadAnswer
+  /**
+   * A linearizable read: `token` comes back in `safeReads` or `droppedReads`, unless the answer is a refusal. `here`: a member that would send
+   * the client to the leader asks the leader for its index instead.
+   */
+  read(token: number, here?: boolean): ReadAnswer
   control(token: number, control: Control): void
   /** The write is queued and its records will lie here, in order. Called before `persisted`. */
   located(completion: unknown, locations: readonly RecordLocation[]): void

@@ -31,7 +31,7 @@ export function forwardProposals(state: PaxosState, commands: readonly Uint8Arra
 
 export function forwardRead(state: PaxosState, token: number): boolean {
   const { election, forwards } = state
-  if (!state.options.forwarding || election.leaderId === null || election.leaderId === state.id) return false
+  if (election.leaderId === null || election.leaderId === state.id) return false
   const sequence = forwards.sequence(1)
   forwards.reads.set(sequence, { token, sinceTick: state.ticks })
   state.send(election.leaderId, { kind: 'read-request', ballot: election.leaderBallot, incarnation: forwards.incarnation, sequence })

@@ -107,7 +107,7 @@ export class PaxosMachine implements ProtocolMachine {
     }
   }
 
-  read(token: number): ReadAnswer {
+  read(token: number, here = false): ReadAnswer {
     const state = this.#state
     const { reign } = state
     const { readsWaitingMax } = state.config.limits
@@ -117,7 +117,7 @@ export class PaxosMachine implements ProtocolMachine {
       return { kind: 'waiting' }
     }
     if (state.forwards.reads.size >= readsWaitingMax) return { kind: 'busy' }
-    if (!reign && forwardRead(state, token)) return { kind: 'waiting' }
+    if (!reign && (here || state.options.forwarding) && forwardRead(state, token)) return { kind: 'waiting' }
     return { kind: 'not-leader', leaderId: leaderIdOf(state) }
   }
 

@@ -98,6 +98,11 @@ export class ReplyQuorum {
     return this.#decided === null && this.#quorum.voters.length - this.#replies.size < this.missing
   }
 
+  /** Who gave the decided reply, tentatively or not. */
+  agreeing(): readonly string[] {
+    return this.#quorum.voters.filter((id) => this.#replies.get(id) === this.#decided || this.#tentative.get(id)?.reply === this.#decided)
+  }
+
   /** Who contradicted the decided reply, or itself. Empty until there is a decision. */
   conflicting(): readonly string[] {
     if (this.#decided === null) return []

@@ -1,6 +1,6 @@
 /** The description of every protocol by its name. Data only: the machines stay in their folders. */
 import { fail, ok, type Result } from '../base'
-import { withDefaults, type Operation, type OptionDescription, type OptionValue, type ProtocolDescription, type ProtocolName, type ValuesOf } from '../machine'
+import { LEVELS, withDefaults, type Level, type Operation, type OptionDescription, type OptionValue, type ProtocolDescription, type ProtocolName, type ValuesOf } from '../machine'
 import { PAXOS } from '../paxos/description'
 import { PBFT } from '../pbft/description'
 import { RAFT } from '../raft/description'
@@ -42,3 +42,12 @@ export function supported(protocol: ProtocolName, operation: Operation): Result<
   const reason = PROTOCOLS[protocol].unsupported[operation]
   return reason === undefined ? ok() : fail('protocol-unsupported', reason.message, reason.hint)
 }
+
+/** Refuses a level that a cluster with these options and this many members cannot give, and says what to do instead. */
+export function offersLevel(protocol: ProtocolName, level: Level, options: ProtocolOptions, members: number): Result<undefined, 'needs-agreement' | 'level-refused'> {
+  const error = PROTOCOLS[protocol].refusesLevel?.(level, options, members) ?? null
+  return error === null ? ok() : { ok: false, error }
+}
+
+/** The levels that such a cluster gives, the strongest first. */
+export const levelsOf = (protocol: ProtocolName, options: ProtocolOptions, members: number): readonly Level[] => LEVELS.filter((level) => offersLevel(protocol, level, options, members).ok)

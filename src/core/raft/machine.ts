@@ -104,8 +104,8 @@ export class RaftMachine implements ProtocolMachine {
     for (let i = accepted; i < tokens.length; i++) this.#refused.push({ token: tokens[i] as number, refusal })
   }
 
-  read(token: number): ReadAnswer {
-    return this.isStateless ? { kind: 'not-leader', leaderId: this.#raft.leaderId } : this.#raft.read(token)
+  read(token: number, here = false): ReadAnswer {
+    return this.isStateless ? { kind: 'not-leader', leaderId: this.#raft.leaderId } : this.#raft.read(token, here)
   }
 
   control(token: number, control: Control): void {

@@ -123,8 +123,8 @@ export class Raft {
   }
 
   /** Asks for a linearizable read; `token` comes back in `safeReads` or in `droppedReads`. */
-  read(token: number): ReadAnswer {
-    return read(this.#state, token)
+  read(token: number, here = false): ReadAnswer {
+    return read(this.#state, token, here)
   }
 
   /** Leader: leaves a committed joint configuration, where the group does not do so by itself. False where there is none. */

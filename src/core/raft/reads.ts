@@ -8,10 +8,10 @@ import type { ReadAnswer } from './types'
 /** A follower gives up on an answer after so many election timeouts. */
 const ANSWER_TIMEOUTS = 2
 
-export function read(state: RaftState, token: number): ReadAnswer {
+export function read(state: RaftState, token: number, here: boolean): ReadAnswer {
   const isLeader = state.role === 'leader'
   const { readsWaitingMax } = state.config.limits
-  if (!isLeader && !(state.config.options.followerReads && state.leaderId !== null)) return { kind: 'not-leader', leaderId: state.leaderId }
+  if (!isLeader && !((here || state.config.options.followerReads) && state.leaderId !== null)) return { kind: 'not-leader', leaderId: state.leaderId }
   if ((isLeader ? state.reads.waiting : state.remoteReads.waiting) >= readsWaitingMax) return { kind: 'busy' }
   state.readsAsked++
   if (isLeader) state.reads.add(token, state.readsAsked)

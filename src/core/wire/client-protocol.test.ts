@@ -1,12 +1,19 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { LEVELS } from '../machine'
 import { decodeReply, decodeRequest, encodeReply, encodeRequest, type ClientReply, type ClientRequest } from './client-protocol'
 import { decodeHello, decodeWelcome, encodeHello, encodeWelcome, type Hello, type Welcome } from './hello'
 
 const id = fc.maxSafeNat()
-const request: fc.Arbitrary<ClientRequest> = fc.record({ kind: fc.constantFrom('propose', 'read', 'who-leads', 'look'), id, payload: fc.uint8Array() })
 const text = fc.string({ maxLength: 20, unit: 'grapheme' })
+const position = fc.oneof(fc.record({ lineage: text, index: id }), fc.record({ lineage: text, vector: fc.array(fc.tuple(text, id)).map((pairs) => new Map(pairs)) }))
+const request: fc.Arbitrary<ClientRequest> = fc.oneof(
+  fc.record({ kind: fc.constantFrom('propose', 'read', 'who-leads', 'look'), id, payload: fc.uint8Array() }),
+  fc.record({ kind: fc.constantFrom('propose-at', 'read-at'), id, demand: fc.record({ level: fc.constantFrom(...LEVELS), after: fc.option(position) }), payload: fc.uint8Array() }),
+)
 const reply: fc.Arbitrary<ClientReply> = fc.oneof(
+  fc.record({ code: fc.constant('ok-at' as const), id, standing: fc.record({ position, ageMs: fc.option(fc.nat()) }), payload: fc.uint8Array() }),
+  fc.record({ code: fc.constantFrom('not-yet', 'other-lineage', 'no-data', 'level-refused'), id }),
   fc.record({ code: fc.constant('ok' as const), id, payload: fc.uint8Array() }),
   fc.record({ code: fc.constant('tentative' as const), id, view: id, payload: fc.uint8Array() }),
   fc.record({ code: fc.constant('leading' as const), id, term: id }),

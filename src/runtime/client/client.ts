@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { fail, ok, type Result } from '../../core/base'
-import { decodeReply, encodeCommand, encodeQuery, type Operation, type Pair, type SingleOperation } from '../../core/statemachine'
+import { decodeReply, encodeCommand, encodeQuery, type Operation, type Pair, type Query, type SingleOperation } from '../../core/statemachine'
 import { connectCluster, type ConnectOptions } from './connect'
 import { operationOutcome, Session, type OperationOutcome, type WriteOperation, type WriteOutcome } from './session'
 import type { OperationClient, Outcome } from './types'
@@ -72,6 +72,16 @@ export function operate(session: Session, operation: Operation, deadlineMs: numb
   return new Promise((resolve) => { session.operate(operation, deadlineMs, resolve) })
 }
 
+/** One read. */
+export function query(cluster: OperationClient, asked: Query, deadlineMs: number): Promise<OperationOutcome> {
+  return new Promise((resolve) => {
+    cluster.run({
+      kind: 'read', payload: encodeQuery(asked), repeatable: true, deadlineMs,
+      done: (outcome) => { resolve(outcome.kind === 'ok' ? operationOutcome(decodeReply(outcome.reply), false) : outcome) },
+    })
+  })
+}
+
 /** One operation without a session: one entry of the log, applied exactly once however often it is sent. The look before it costs none. */
 export function operateOnce(cluster: OperationClient, operation: SingleOperation, deadlineMs: number): Promise<OperationOutcome> {
   const clientId = randomBytes(8).toString('hex')
@@ -82,6 +92,7 @@ export function operateOnce(cluster: OperationClient, operation: SingleOperation
         done: (outcome) => { resolve(outcome.kind === 'ok' ? operationOutcome(decodeReply(outcome.reply), outcome.repeated) : outcome) },
       })
     }
+    if (cluster.isLeaderless === true) return propose(0)
     cluster.run({
       kind: 'look', payload: encodeQuery({ kind: 'place' }), repeatable: true, deadlineMs,
       done: (outcome) => {

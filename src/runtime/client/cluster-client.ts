@@ -2,6 +2,9 @@
  * Sends operations to whoever leads. While nobody is known to, operations wait here and all members are asked; the claim
  * with the highest term wins. What happens to an operation on the way is decided by what the answer proves: refused means
  * no effect, so it is sent again; no answer means that it may have taken effect, so it is sent again only if repeatable.
+ *
+ * Some operations need no leader: reads below `strong`, those for one named member, and all where no member leads. They go to the
+ * members in turn, and on to the next if one cannot answer.
  */
 import { assert } from '../../core/base'
 import type { ClientReply } from '../../core/wire'
@@ -9,7 +12,7 @@ import type { Credentials } from '../trust'
 import type { Connection } from './connection'
 import { Connections } from './connections'
 import { CLIENT_LIMITS } from './limits'
-import type { MemberAddress, Operation, OperationClient, Outcome } from './types'
+import type { FailureCode, MemberAddress, Operation, OperationClient, Outcome } from './types'
 
 export interface ClusterClientOptions {
   readonly members: readonly MemberAddress[]
@@ -26,16 +29,38 @@ interface Waiting {
   /** Answers to anything but the latest attempt are ignored. */
   attempt: number
   finished: boolean
+  /** It does not wait for a leader. */
+  readonly isDirect: boolean
+  /** The connection of the latest attempt. */
+  connection: Connection | null
+  /** Members that could not answer it. The others are asked first. */
+  avoided: Set<string> | null
+  /** Why the last of these members could not, for a person. */
+  obstacle: string | null
 }
 
 const EMPTY = new Uint8Array(0)
 const NONE: ReadonlyMap<string, number> = new Map()
 
+/** Replies that end an operation, with their code and sentence. */
+const REFUSALS = {
+  'too-large': ['too-large', 'The value is larger than the cluster takes.'],
+  'malformed': ['refused', 'The node did not understand the request.'],
+  'leading': ['refused', 'The node did not understand the request.'],
+  'other-lineage': ['other-lineage', 'The session is of another cluster, or from before a forced recovery.'],
+  'level-refused': ['level-refused', 'This cluster cannot give that consistency level.'],
+} as const
+
+const mayHaveChanged = ({ operation, maybeDone, inFlight }: Waiting): boolean => operation.kind === 'propose' && (maybeDone || inFlight)
+
 export class ClusterClient implements OperationClient {
+  readonly isLeaderless: boolean
   readonly nowMs: () => number
   private readonly connections: Connections
   private readonly all = new Set<Waiting>()
   private held: Waiting[] = []
+  /** Operations that are sent again after a short pause. */
+  private paused: Waiting[] = []
   private leaderId: string | null = null
   private term = 0
   private readonly asked = new Set<string>()
@@ -43,8 +68,9 @@ export class ClusterClient implements OperationClient {
   private readonly sweepTimer: NodeJS.Timeout
   private closed = false
 
-  constructor(options: ClusterClientOptions) {
+  constructor(options: ClusterClientOptions, isLeaderless = false) {
     assert(options.members.length > 0, 'a client knows at least one member')
+    this.isLeaderless = isLeaderless
     this.nowMs = options.nowMs ?? (() => performance.now())
     this.connections = new Connections({
       members: options.members, credentials: options.credentials, protocol: '', nowMs: this.nowMs,
@@ -63,7 +89,9 @@ export class ClusterClient implements OperationClient {
       setImmediate(() => { operation.done({ kind: 'failed', code, message: this.closed ? 'The client was closed.' : 'Too many operations wait in this client.' }) })
       return
     }
-    const waiting: Waiting = { operation, maybeDone: false, inFlight: false, attempt: 0, finished: false }
+    const { kind, member, demand } = operation
+    const isDirect = this.isLeaderless || member !== undefined || (kind === 'read' && demand !== undefined && demand.level !== 'strong')
+    const waiting: Waiting = { operation, maybeDone: false, inFlight: false, attempt: 0, finished: false, isDirect, connection: null, avoided: null, obstacle: null }
     this.all.add(waiting)
     this.dispatch(waiting)
   }
@@ -93,49 +121,82 @@ export class ClusterClient implements OperationClient {
   }
 
   private dispatch(waiting: Waiting): void {
-    const connection = this.leaderId === null ? null : this.connections.to(this.leaderId)
-    if (connection === null) {
+    const connection = this.connectionFor(waiting)
+    if (connection !== null) this.send(waiting, connection)
+    else if (waiting.isDirect) this.pause(waiting)
+    else {
       this.held.push(waiting)
       this.search()
-      return
     }
-    const attempt = ++waiting.attempt
-    const { kind, payload } = waiting.operation
-    waiting.inFlight = true
-    connection.request(kind, payload, (reply) => {
-      // A single member cannot tell what the group will decide.
-      if (waiting.finished || waiting.attempt !== attempt || reply?.code === 'tentative') return
-      waiting.inFlight = false
-      if (reply === null) this.lost(waiting, connection)
-      else this.answered(waiting, reply, connection)
-    })
   }
 
-  private answered(waiting: Waiting, reply: Exclude<ClientReply, { code: 'tentative' }>, connection: Connection): void {
+  /** A direct operation waits for an open connection: so it certainly had no effect if its member is down. */
+  private connectionFor({ isDirect, operation, avoided }: Waiting): Connection | null {
+    const { connections, leaderId } = this
+    if (!isDirect) return leaderId === null ? null : connections.to(leaderId)
+    if (operation.member === undefined) return connections.next(avoided) ?? connections.next(null)
+    const connection = connections.to(operation.member)
+    return connection?.isOpen === true ? connection : null
+  }
+
+  private pause(waiting: Waiting): void {
+    if (this.paused.push(waiting) > 1) return
+    setTimeout(() => {
+      const { paused } = this
+      this.paused = []
+      for (const each of paused) if (!each.finished) this.dispatch(each)
+    }, CLIENT_LIMITS.busyPauseMs)
+  }
+
+  private send(waiting: Waiting, connection: Connection): void {
+    const attempt = ++waiting.attempt
+    const { kind, payload, demand } = waiting.operation
+    waiting.inFlight = true
+    waiting.connection = connection
+    connection.request(kind, payload, (reply) => {
+      // A single member cannot tell what the group will decide.
+      if (waiting.finished || reply?.code === 'tentative') return
+      // A read that was passed on may still be answered by the member that was slow.
+      if (waiting.attempt !== attempt && reply?.code !== 'ok-at') return
+      waiting.inFlight = false
+      if (reply === null) this.lost(waiting, connection)
+      else this.answered(waiting, reply, connection.member.nodeId)
+    }, demand)
+  }
+
+  private answered(waiting: Waiting, reply: Exclude<ClientReply, { code: 'tentative' }>, nodeId: string): void {
+    const { kind, member } = waiting.operation
     switch (reply.code) {
-      case 'ok':
-        this.finish(waiting, { kind: 'ok', reply: reply.payload, repeated: waiting.maybeDone })
-        return
-      case 'busy':
-        setTimeout(() => { if (!waiting.finished) this.dispatch(waiting) }, CLIENT_LIMITS.busyPauseMs)
-        return
+      case 'ok': return this.finish(waiting, { kind: 'ok', reply: reply.payload, repeated: waiting.maybeDone })
+      case 'ok-at': return this.finish(waiting, { kind: 'ok', reply: reply.payload, repeated: waiting.maybeDone, source: { by: [nodeId], ...reply.standing } })
+      case 'busy': return this.elsewhere(waiting, nodeId, `${nodeId} is busy.`)
+      case 'not-yet': return this.elsewhere(waiting, nodeId, `${nodeId} is behind the session, or cut off from the others.`)
+      case 'no-data':
+        this.doubt(nodeId)
+        return member === undefined ? this.elsewhere(waiting, nodeId, waiting.obstacle) : this.refuse(waiting, 'no-data', `${nodeId} is a witness and holds no data.`)
       case 'not-leader':
       case 'stopped':
-        this.doubt(connection.member.nodeId)
-        this.dispatch(waiting)
-        return
+        this.doubt(nodeId)
+        if (!waiting.isDirect) return this.dispatch(waiting)
+        if (kind === 'propose' && !this.isLeaderless) return this.refuse(waiting, 'not-leader', `${nodeId} does not lead, so it takes no writes.`)
+        return this.elsewhere(waiting, nodeId, `${nodeId} is out of touch with the others.`)
       case 'unknown':
-        this.doubt(connection.member.nodeId)
-        this.maybeAgain(waiting, 'The leader lost its place before it could say what became of the operation.')
-        return
-      case 'too-large':
-      case 'malformed':
-      case 'leading':
-        this.finish(waiting, {
-          kind: 'failed', code: reply.code === 'too-large' ? 'too-large' : 'refused',
-          message: reply.code === 'too-large' ? 'The value is larger than the cluster takes.' : 'The node did not understand the request.',
-        })
+        this.doubt(nodeId)
+        if (waiting.isDirect && kind !== 'propose') return this.elsewhere(waiting, nodeId, `${nodeId} is out of touch with the others.`)
+        return this.maybeAgain(waiting, this.isLeaderless ? `Too few members confirmed the change to ${nodeId}.` : 'The leader lost its place before it could say what became of the operation.')
+      default: {
+        const [code, message] = REFUSALS[reply.code]
+        this.refuse(waiting, code, message)
+      }
     }
+  }
+
+  /** The member did nothing: another one is asked, or the same again. */
+  private elsewhere(waiting: Waiting, nodeId: string, obstacle: string | null): void {
+    waiting.obstacle = obstacle
+    waiting.avoided ??= new Set()
+    waiting.avoided.add(nodeId)
+    this.pause(waiting)
   }
 
   private lost(waiting: Waiting, connection: Connection): void {
@@ -145,7 +206,8 @@ export class ClusterClient implements OperationClient {
 
   private maybeAgain(waiting: Waiting, why: string): void {
     waiting.maybeDone = true
-    if (waiting.operation.repeatable) this.dispatch(waiting)
+    // Without one log, a second copy of a change would be a second change.
+    if (waiting.operation.repeatable && !(this.isLeaderless && waiting.operation.kind === 'propose')) this.dispatch(waiting)
     else this.finish(waiting, { kind: 'unknown', message: why })
   }
 
@@ -156,20 +218,38 @@ export class ClusterClient implements OperationClient {
     waiting.operation.done(outcome)
   }
 
-  private giveUp(waiting: Waiting, why: string, code: 'no-leader' | 'closed'): void {
-    if ((waiting.maybeDone || waiting.inFlight) && waiting.operation.kind === 'propose') this.finish(waiting, { kind: 'unknown', message: why })
-    else this.finish(waiting, { kind: 'failed', code, message: `${why} (${this.connections.lastReason})` })
+  /** A change that went unanswered before may have taken effect all the same. */
+  private refuse(waiting: Waiting, code: FailureCode, message: string): void {
+    this.finish(waiting, mayHaveChanged(waiting) ? { kind: 'unknown', message } : { kind: 'failed', code, message })
   }
 
-  /** Deadlines; and a leader that owes answers and is silent is doubted without a word from it. */
+  private giveUp(waiting: Waiting, why: string, code: FailureCode): void {
+    this.refuse(waiting, code, mayHaveChanged(waiting) ? why : `${why} (${this.connections.lastReason})`)
+  }
+
+  private expire(waiting: Waiting): void {
+    const { isDirect, obstacle, connection, operation: { member } } = waiting
+    if (!isDirect || mayHaveChanged(waiting)) this.giveUp(waiting, 'No answer came in time.', 'no-leader')
+    else if (connection?.isOpen === true) this.refuse(waiting, 'not-yet', obstacle ?? `${connection.member.nodeId} did not answer in time.`)
+    else if (member === undefined) this.giveUp(waiting, 'No member answered in time.', 'not-yet')
+    else this.giveUp(waiting, `${member} cannot be reached.`, 'member-down')
+  }
+
+  /** Deadlines; and a member that owes answers and is silent is doubted without a word from it. */
   private sweep(): void {
     const now = this.nowMs()
     for (const waiting of this.all) {
-      if (waiting.operation.deadlineMs <= now) this.giveUp(waiting, 'No answer came in time.', 'no-leader')
+      if (waiting.operation.deadlineMs <= now) this.expire(waiting)
+      else if (waiting.isDirect && waiting.inFlight && waiting.connection?.isSilent === true) this.passOn(waiting)
     }
     this.held = this.held.filter((waiting) => !waiting.finished)
-    const connection = this.leaderId === null ? undefined : this.connections.get(this.leaderId)
-    if (connection && connection.waiting > 0 && connection.silentForMs() > CLIENT_LIMITS.silenceMs) this.search()
+    if (this.leaderId !== null && this.connections.get(this.leaderId)?.isSilent === true) this.search()
+  }
+
+  private passOn(waiting: Waiting): void {
+    const { kind, member } = waiting.operation
+    const other = kind === 'propose' || member !== undefined ? null : this.connections.next(waiting.avoided)
+    if (other !== null) this.send(waiting, other)
   }
 
   private doubt(nodeId: string): void {

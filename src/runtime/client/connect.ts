@@ -13,5 +13,6 @@ export interface ConnectOptions extends ClusterClientOptions {
 
 /** A client that decides as the protocol of the cluster asks: on the leader's word, or on equal words of enough members. */
 export function connectCluster(options: ConnectOptions): OperationClient {
-  return options.protocol !== undefined && PROTOCOLS[options.protocol].mayLie ? new QuorumClient(options) : new ClusterClient(options)
+  const described = options.protocol === undefined ? undefined : PROTOCOLS[options.protocol]
+  return described?.mayLie === true ? new QuorumClient(options) : new ClusterClient(options, described?.leaderless)
 }

@@ -1,9 +1,10 @@
 /** One connection to one node. Requests written in one turn of the event loop leave together. */
 import type { Socket } from 'node:net'
-import { decodeReply, encodeRequest, framed, type ClientReply, type ClientRequest } from '../../core/wire'
+import type { Demand } from '../../core/machine'
+import { decodeReply, encodeRequest, framed, type ClientReply } from '../../core/wire'
 import { dialMember, type Dialled, type Credentials } from '../trust'
 import { CLIENT_LIMITS } from './limits'
-import type { MemberAddress } from './types'
+import type { MemberAddress, Operation } from './types'
 
 /** The reply, or null: the connection ended first, and what became of the request is not known. Tentative replies may come before. */
 export type OnReply = (reply: ClientReply | null) => void
@@ -51,13 +52,23 @@ export class Connection {
     return this.pending.size
   }
 
+  /** The node has welcomed the client, and the connection has not ended. */
+  get isOpen(): boolean {
+    return this.socket !== null
+  }
+
+  /** The node owes answers and has said nothing for too long. */
+  get isSilent(): boolean {
+    return this.waiting > 0 && this.silentForMs() > CLIENT_LIMITS.silenceMs
+  }
+
   /** How long the node has said nothing, in ms. */
   silentForMs(): number {
     return this.options.nowMs() - this.heardMs
   }
 
   /** Queues a request. `onReply` is called exactly once but for tentative replies, never before `request` returns. */
-  request(kind: ClientRequest['kind'], payload: Uint8Array, onReply: OnReply): void {
+  request(kind: Operation['kind'] | 'who-leads', payload: Uint8Array, onReply: OnReply, demand?: Demand): void {
     if (this.ended) {
       setImmediate(() => { onReply(null) })
       return
@@ -65,7 +76,8 @@ export class Connection {
     const id = this.nextId++
     if (this.pending.size === 0) this.heardMs = this.options.nowMs()
     this.pending.set(id, onReply)
-    this.queue.push(encodeRequest({ kind, id, payload }))
+    const isAtLevel = demand !== undefined && (kind === 'propose' || kind === 'read')
+    this.queue.push(encodeRequest(isAtLevel ? { kind: `${kind}-at`, id, demand, payload } : { kind, id, payload }))
     this.schedule()
   }
 

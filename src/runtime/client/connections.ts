@@ -20,6 +20,7 @@ export class Connections {
   private readonly options: ConnectionsOptions
   private readonly open = new Map<string, Connection>()
   private readonly redialAtMs = new Map<string, number>()
+  private turn = 0
   private closed = false
 
   constructor(options: ConnectionsOptions) {
@@ -50,6 +51,12 @@ export class Connections {
     })
     this.open.set(nodeId, connection)
     return connection
+  }
+
+  /** Returns the open connections in turn, and skips silent members and those in `avoided`. Dials the others. Null if none is left. */
+  next(avoided: ReadonlySet<string> | null): Connection | null {
+    const usable = this.members.flatMap(({ nodeId }) => this.to(nodeId) ?? []).filter((each) => each.isOpen && !each.isSilent && avoided?.has(each.member.nodeId) !== true)
+    return usable[this.turn++ % usable.length] ?? null
   }
 
   /** Ends those to members that are not named any more. */

@@ -10,7 +10,7 @@ import type { ClientReply } from '../../core/wire'
 import type { ClusterClientOptions } from './cluster-client'
 import { Connections } from './connections'
 import { CLIENT_LIMITS } from './limits'
-import type { MemberAddress, Operation, OperationClient, Outcome } from './types'
+import type { MemberAddress, Operation, OperationClient, Outcome, Source } from './types'
 
 interface Asking {
   readonly operation: Operation
@@ -49,6 +49,11 @@ function wordOf(reply: ClientReply): Uint8Array | null {
     default:
       return null
   }
+}
+
+/** Every level is answered as strong. */
+function sourceOf({ replies }: Asking): Source {
+  return { by: replies.agreeing(), position: null, ageMs: 0 }
 }
 
 export interface QuorumClientOptions extends ClusterClientOptions {
@@ -153,7 +158,7 @@ export class QuorumClient implements OperationClient {
 
   private decided(asking: Asking, word: Uint8Array): void {
     const [code] = word
-    if (code === WORDS.ok) this.finish(asking, { kind: 'ok', reply: word.subarray(1), repeated: asking.repeats > 0 })
+    if (code === WORDS.ok) this.finish(asking, { kind: 'ok', reply: word.subarray(1), repeated: asking.repeats > 0, ...(asking.operation.demand && { source: sourceOf(asking) }) })
     else if (code === WORDS['too-large']) this.finish(asking, { kind: 'failed', code: 'too-large', message: 'The value is larger than the cluster takes.' })
     else this.finish(asking, { kind: 'failed', code: 'refused', message: 'The members did not understand the request.' })
   }

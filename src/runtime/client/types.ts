@@ -1,4 +1,6 @@
 import type { Duplex } from 'node:stream'
+import type { Demand, DemandRefusal, Position } from '../../core/machine'
+
 export interface MemberAddress {
   readonly nodeId: string
   readonly host: string
@@ -10,6 +12,8 @@ export interface MemberAddress {
 /** Sends operations to a cluster and says how each ended. */
 export interface OperationClient {
   readonly nowMs: () => number
+  /** True: every member takes writes, and there are no sessions to open. */
+  readonly isLeaderless?: boolean
   /** `done` of the operation is called exactly once, never before `run` returns. */
   run(operation: Operation): void
   /** The member taken for the leader now; null where none is known, or none answers for the others. */
@@ -22,12 +26,25 @@ export interface OperationClient {
   close(): void
 }
 
+/** Where the answer to a demand came from. */
+export interface Source {
+  /** The member that answered; where members may lie, those that said the same. */
+  readonly by: readonly string[]
+  /** Null where members may lie: no single word about a position is believed. */
+  readonly position: Position | null
+  /** How old the answer may be. Null if that is not known. */
+  readonly ageMs: number | null
+}
+
+/** `member-down`, `not-leader`: of the one member that was to be asked. */
+export type FailureCode = 'no-leader' | 'too-large' | 'busy' | 'closed' | 'refused' | 'member-down' | 'not-leader' | DemandRefusal
+
 /** How an operation ended. */
 export type Outcome =
   /** `repeated`: an earlier attempt went unanswered and may have taken effect before this one. */
-  | { readonly kind: 'ok'; readonly reply: Uint8Array; readonly repeated: boolean }
+  | { readonly kind: 'ok'; readonly reply: Uint8Array; readonly repeated: boolean; readonly source?: Source }
   /** It certainly had no effect. */
-  | { readonly kind: 'failed'; readonly code: 'no-leader' | 'too-large' | 'busy' | 'closed' | 'refused'; readonly message: string }
+  | { readonly kind: 'failed'; readonly code: FailureCode; readonly message: string }
   /** It was sent, and no answer came: it may or may not have taken effect, or still may. */
   | { readonly kind: 'unknown'; readonly message: string }
 
@@ -39,6 +56,10 @@ export interface Operation {
    * applies once. Anything else is sent again only while it certainly had no effect.
    */
   readonly repeatable: boolean
+  /** Left out: strong, and the outcome names no source. */
+  readonly demand?: Demand
+  /** The only member to ask. Ignored where members may lie. */
+  readonly member?: string | undefined
   readonly deadlineMs: number
   readonly done: (outcome: Outcome) => void
 }
