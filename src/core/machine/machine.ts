@@ -12,6 +12,7 @@ import type { Control, ControlOutcome } from './control'
 import type { LogRecord, RecordLocation, RecordReader, RecoveredRecord } from './records'
 import type { FrameRefusal } from './refusals'
 import type { ReceivedSnapshot, SnapshotHead, SnapshotSource } from './snapshot'
+import type { StoreAnswer, StoreRequest, StoreState } from './store-requests'
 
 export type ProtocolName = 'raft' | 'paxos' | 'pbft'
 
@@ -56,6 +57,8 @@ export interface MachineConfig {
   readonly storage: RecordReader
   readonly snapshots: SnapshotSource
   readonly limits: MachineLimits
+  /** The wall clock. Only stores read it. */
+  readonly wallMs?: (() => number) | undefined
 }
 
 /** A protocol with its options, ready to be opened on what a node's storage holds. */
@@ -68,6 +71,8 @@ export interface Protocol<Machine extends ProtocolMachine = ProtocolMachine> {
 
 /** Fed with all that was found at start, in the order written. */
 export interface MachineRecovery<Machine extends ProtocolMachine = ProtocolMachine> {
+  /** A store keeps its own state: the driver uses it in place of the state machine. */
+  readonly state?: StoreState
   /** A record that this machine once asked to persist. */
   record(record: RecoveredRecord): Result<undefined, 'corrupt'>
   /** A complete snapshot: one taken here, or one received. */
@@ -167,6 +172,8 @@ export interface Effects {
   /** True: take a snapshot of the state as it is after the last of `apply` (a checkpoint that the protocol wants at exactly this index). */
   readonly checkpoint: boolean
   readonly refused: readonly RefusedProposal[]
+  /** Outcomes of the requests to a store. */
+  readonly answers?: readonly StoreAnswer[]
   readonly safeReads: readonly SafeReads[]
   /** Reads that will never become safe here. */
   readonly droppedReads: readonly number[]
@@ -214,6 +221,8 @@ export interface ProtocolMachine {
    * the client to the leader asks the leader for its index instead.
    */
   read(token: number, here?: boolean): ReadAnswer
+  /** Stores have this in place of `propose` and `read`. Returns false if the store is busy; else the token comes back in `answers`. */
+  request?(request: StoreRequest): boolean
   control(token: number, control: Control): void
   /** The write is queued and its records will lie here, in order. Called before `persisted`. */
   located(completion: unknown, locations: readonly RecordLocation[]): void
