@@ -70,6 +70,8 @@ const startNode = v.pipe(
     options: protocolOptions,
     /** Null except in a recovery that an operator asked for. */
     forced: v.nullable(forcedStart),
+    /** How many forced recoveries the group has had: each begins a new lineage of positions. Left out: none. */
+    recoveries: v.exactOptional(whole(0)),
     /** Once, after terms or ballots are used up: they go on after this one. Left out: they are not restarted. */
     restartedTerm: v.exactOptional(whole(0)),
     /** Null if members sign nothing. */
@@ -131,8 +133,8 @@ const toAgent = v.variant('kind', [
   v.object({ kind: v.literal('behave'), behaviour: v.picklist(BEHAVIOURS) }),
   /** An operator trusts this member again, whatever it was proved to have done. */
   v.object({ kind: v.literal('trust'), nodeId: name }),
-  /** Where the members are now: addresses only. Who is a member the protocol decides. */
-  v.object({ kind: v.literal('members'), members: some(peer) }),
+  /** Where the members are now: addresses only. Who is a member the protocol decides. `recoveries`: as at the start. */
+  v.object({ kind: v.literal('members'), members: some(peer), recoveries: v.exactOptional(whole(0)) }),
   v.object({ kind: v.literal('control'), id: whole(0), control }),
   /** Finish what is under way, flush, and end with exit code 0. */
   v.object({ kind: v.literal('stop') }),

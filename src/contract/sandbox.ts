@@ -97,6 +97,8 @@ export interface SandboxState {
   readonly clusterId: string
   /** The SSH configuration that knows its hosts, where that is not the user's own. */
   readonly sshConfig?: string
+  /** How many forced recoveries it has had; left out: none. */
+  readonly recoveries?: number
   readonly protocol: ProtocolName
   readonly phase: 'stopped' | 'starting' | 'running' | 'stopping'
   readonly nodes: readonly SandboxNode[]

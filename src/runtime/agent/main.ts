@@ -18,6 +18,7 @@ let role: Role = { kind: 'none' }
 let rules: readonly LinkRule[] = []
 let behaviour: Behaviour = 'honest'
 let addresses: readonly PeerAddress[] | null = null
+let recoveries = 0
 let ending = false
 let stopAsked = false
 
@@ -70,6 +71,7 @@ function receive(message: ToAgent): void {
       return
     case 'members':
       addresses = message.members
+      recoveries = Math.max(recoveries, message.recoveries ?? 0)
       if (role.kind === 'node') role.node.setAddresses(addresses)
       else if (role.kind === 'load') role.load.setMembers(addresses)
       return
@@ -95,7 +97,8 @@ function askNode(id: number, request: Control): void {
 function startAsNode(start: NodeStart): void {
   clearTimeout(patience)
   role = { kind: 'starting' }
-  startNode(start, rules, { send: channel.send, onFailed: failed }).then((started) => {
+  recoveries = start.recoveries ?? 0
+  startNode(start, rules, { send: channel.send, onFailed: failed, recoveries: () => recoveries }).then((started) => {
     if (!started.ok) { failed(started.error); return }
     const node = started.value
     role = { kind: 'node', node }

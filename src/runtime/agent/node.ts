@@ -1,12 +1,12 @@
 /** One node: log, transport, driver and state machine put together. */
 import { fail, ok, type Failure, type Result } from '../../core/base'
-import type { Control, ControlOutcome, MachineEvent } from '../../core/machine'
+import { lineageOf, type Control, type ControlOutcome, type MachineEvent } from '../../core/machine'
 import type { Alarm } from '../../core/observation'
 import { PROTOCOLS } from '../../core/protocols'
 import { openSessions, ReplicatedMachine, Revocable, type StateMachine } from '../../core/statemachine'
 import { AGENT_LIMITS, type AgentFailureCode, type Behaviour, type FromAgent, type LinkRule, type NodeStart, type PeerAddress } from '../../contract/agent'
 import { openWal } from '../disk'
-import { Driver } from '../driver'
+import { Driver, type DriverOptions } from '../driver'
 import type { Log, RecoveredRecord } from '../ports'
 import { ownCommand, systemRandom } from '../signer'
 import { TcpTransport } from '../tcp'
@@ -44,6 +44,8 @@ export interface RunningNode {
 
 export interface NodeHost {
   readonly send: (message: FromAgent) => void
+  /** How many forced recoveries the group has had, as the console last said. */
+  readonly recoveries: () => number
   /** The node cannot go on. */
   readonly onFailed: (failure: Failure<AgentFailureCode>) => void
 }
@@ -182,7 +184,7 @@ function assemble({ start, credentials, chosen, wal, recovered, host, log }: Par
   const opened = Driver.open({
     protocol: chosen.protocol, groupId: start.clusterId, nodeId: start.nodeId, members: start.members.map(claimOf), timing: start.timing,
     random: systemRandom, storage: wal, transport, stateMachine, recovered,
-    limits: limitsOf(start.options),
+    limits: limitsOf(start.options), ...levelsOf(start, host),
     requestFlush: () => { setImmediate(endTurn) },
     onEvent,
     onStopped: (failure) => {
@@ -206,6 +208,10 @@ function assemble({ start, credentials, chosen, wal, recovered, host, log }: Par
     },
   })
 }
+
+/** Clients believe no single member that may lie, so such a member need not know its age. */
+const levelsOf = ({ protocol, clusterId }: NodeStart, { recoveries }: NodeHost): Pick<DriverOptions, 'levels'> =>
+  (PROTOCOLS[protocol].mayLie ? {} : { levels: { lineage: () => lineageOf(clusterId, recoveries()), nowMs } })
 
 const lossOf = ({ index, lastIndex }: Extract<MachineEvent, { kind: 'forgot' }>): Alarm => ({
   code: 'data-lost', text: `Its log ended at entry ${lastIndex} although it had acknowledged entry ${index}: its folder is an older copy, or data was lost. Replace this member.`,

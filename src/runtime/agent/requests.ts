@@ -1,7 +1,8 @@
 /** Serves the clients of a node: their commands and queries go to the driver, its outcomes go back as replies. */
+import type { Standing } from '../../core/machine'
 import { encodeReply, decodeRequest, type ClientReply, type ClientRequest } from '../../core/wire'
 import type { PeerAddress } from '../../contract/agent'
-import type { Driver } from '../driver'
+import type { Driver, ProposalOutcome, ReadOutcome } from '../driver'
 import type { ClientConnection, ClientHandlers } from '../tcp'
 import { AGENT_PROCESS_LIMITS } from './limits'
 import type { VitalsMeter } from './vitals'
@@ -22,15 +23,27 @@ export interface RequestHost {
 export function serveClient(connection: ClientConnection, host: RequestHost): ClientHandlers {
   let waiting = 0
   const reply = (each: ClientReply): void => { connection.send(encodeReply(each)) }
-  const answer = (id: number, payload: Uint8Array): void => {
+  const answer = (id: number, payload: Uint8Array, standing?: Standing): void => {
     const told = host.told(payload)
-    if (told !== null) reply({ code: 'ok', id, payload: told })
+    if (told !== null) reply(standing ? { code: 'ok-at', id, standing, payload: told } : { code: 'ok', id, payload: told })
   }
   const notLeader = (id: number, leaderId: string | null): void => {
     const leader = leaderId === null ? undefined : host.addressOf(leaderId)
     reply({ code: 'not-leader', id, leaderId: leader?.nodeId ?? '', host: leader?.host ?? '', port: leader?.port ?? 0 })
   }
-  const handle = ({ kind, id, payload }: ClientRequest): void => {
+  const end = (id: number, outcome: ProposalOutcome | ReadOutcome): void => {
+    waiting -= 1
+    switch (outcome.kind) {
+      case 'applied':
+      case 'answered': return answer(id, outcome.reply, outcome.standing)
+      case 'not-leader': return notLeader(id, outcome.leaderId)
+      case 'unmet': return reply({ code: outcome.why, id })
+      case 'dropped': return reply({ code: 'unknown', id })
+      default: return reply({ code: outcome.kind, id })
+    }
+  }
+  const handle = (request: ClientRequest): void => {
+    const { kind, id, payload } = request
     const driver = host.driver()
     if (kind === 'who-leads') {
       const { isLeader, term, leaderId } = driver.machine.status()
@@ -41,39 +54,19 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
     host.meter.requested()
     if (kind === 'look') { answer(id, host.look(payload)); return }
     if (waiting >= AGENT_PROCESS_LIMITS.requestsPerClientMax) { reply({ code: 'busy', id }); return }
+    const isRead = kind === 'read' || kind === 'read-at'
+    if (!isRead && !host.accepts(payload)) { reply({ code: 'malformed', id }); return }
     waiting += 1
-    if (kind === 'propose') {
-      if (!host.accepts(payload)) {
-        waiting -= 1
-        reply({ code: 'malformed', id })
-        return
-      }
-      const proposedAtMs = host.meter.proposed()
-      driver.propose(payload, (outcome) => {
-        host.meter.decided(proposedAtMs, outcome.kind)
-        waiting -= 1
-        switch (outcome.kind) {
-          case 'applied': answer(id, outcome.reply); return
-          case 'not-leader': notLeader(id, outcome.leaderId); return
-          case 'busy':
-          case 'too-large': reply({ code: outcome.kind, id }); return
-          case 'unknown': reply({ code: 'unknown', id })
-        }
-      }, (tentative, view) => {
-        const told = host.told(tentative)
-        if (told !== null) reply({ code: 'tentative', id, view, payload: told })
-      })
-      return
-    }
-    driver.read(payload, (outcome) => {
-      waiting -= 1
-      switch (outcome.kind) {
-        case 'answered': answer(id, outcome.reply); return
-        case 'not-leader': notLeader(id, outcome.leaderId); return
-        case 'busy': reply({ code: 'busy', id }); return
-        case 'dropped': reply({ code: 'unknown', id })
-      }
-    }, connection.room)
+    const demand = 'demand' in request ? request.demand : undefined
+    if (isRead) return driver.read(payload, (outcome) => { end(id, outcome) }, connection.room, demand)
+    const proposedAtMs = host.meter.proposed()
+    driver.propose(payload, (outcome) => {
+      host.meter.decided(proposedAtMs, outcome.kind)
+      end(id, outcome)
+    }, (tentative, view) => {
+      const told = host.told(tentative)
+      if (told !== null) reply({ code: 'tentative', id, view, payload: told })
+    }, demand)
   }
   host.onClients(1)
   return {

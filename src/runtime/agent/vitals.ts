@@ -44,7 +44,7 @@ export class VitalsMeter {
   }
 
   /** A client that is sent on to the leader has not failed. */
-  decided(proposedAtMs: number, outcome: 'applied' | 'not-leader' | 'busy' | 'too-large' | 'unknown'): void {
+  decided(proposedAtMs: number, outcome: 'applied' | 'not-leader' | 'busy' | 'too-large' | 'unknown' | 'unmet'): void {
     this.pending -= 1
     if (outcome === 'applied') this.commits.addMs(this.metered.nowMs() - proposedAtMs)
     else if (outcome !== 'not-leader') this.counts.failed += 1

@@ -15,12 +15,13 @@
  */
 import { assert, ok, present, type Failure, type Result } from '../../core/base'
 import type {
-  Committed, Control, ControlOutcome, Effects, Frame, LogRecord, Persist, ProtocolMachine, RecordLocation, SnapshotHead, Tentative,
+  Committed, Control, ControlOutcome, Demand, Effects, Frame, LogRecord, Persist, ProtocolMachine, RecordLocation, SnapshotHead, Tentative,
 } from '../../core/machine'
 import type { GroupObservation } from '../../core/observation'
 import type { Room, StorageFailureCode } from '../ports'
 import { Ahead } from './ahead'
 import { Controls } from './controls'
+import { Levels } from './levels'
 import { DRIVER_LIMITS, type DriverLimits } from './limits'
 import { Proposals } from './proposals'
 import { Reads } from './reads'
@@ -49,6 +50,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly #limits: DriverLimits
   readonly #proposals = new Proposals()
   readonly #reads: Reads
+  readonly #levels: Levels
   readonly #controls = new Controls()
   readonly #traffic = new Map<string, Traffic>()
   readonly #writes: PendingWrite[] = []
@@ -82,6 +84,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     this.#ahead = new Ahead(stateMachine)
     this.machine = machine
     this.#appliedIndex = store.latest()?.index ?? 0
+    this.#levels = new Levels(options, machine, this.#reads, () => this.#appliedIndex)
     this.#snapshots = new Snapshots({
       machine, stateMachine, store, limits,
       append: (records, durable) => this.#append(records, durable),
@@ -97,6 +100,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     if (this.#isStopped) return
     this.machine.tick()
     this.#reads.tick()
+    this.#levels.tick(() => ++this.#token)
     this.#requestFlush()
   }
 
@@ -115,30 +119,32 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
    * Replicates a command of the state machine. `done` is called exactly once, often at the end of the turn; a refusal may come before
    * `propose` returns. The bytes are kept: the caller must not reuse their memory.
    */
-  propose(command: Uint8Array, done: (outcome: ProposalOutcome) => void, onTentative?: OnTentative): void {
+  propose(command: Uint8Array, done: (outcome: ProposalOutcome) => void, onTentative?: OnTentative, demand?: Demand): void {
     const { commandBytesMax, proposalsWaitingMax, turnBytesMax } = this.#limits
     const proposals = this.#proposals
     if (this.#isStopped) return proposals.refuseAtOnce(done, { kind: 'not-leader', leaderId: null })
+    const why = demand && this.#levels.refusalOf(demand)
+    if (why) return proposals.refuseAtOnce(done, { kind: 'unmet', why })
     if (command.length > commandBytesMax) return proposals.refuseAtOnce(done, { kind: 'too-large' })
     if (proposals.waiting >= proposalsWaitingMax || proposals.collectedBytes + command.length > turnBytesMax) {
       return proposals.refuseAtOnce(done, { kind: 'busy' })
     }
-    proposals.collect(++this.#token, command, done, this.#ahead.isPossible ? onTentative : undefined)
+    proposals.collect(++this.#token, command, demand ? this.#levels.telling('strong', done) : done, this.#ahead.isPossible ? onTentative : undefined)
     this.#requestFlush()
   }
 
   /**
-   * A linearizable read of the state machine. `done` is called exactly once; a refusal may come before `read` returns. It is not answered
-   * while `room` says that the client has none.
+   * A read of the state machine, linearizable unless `demand` asks for less. `done` is called exactly once; a refusal may come before `read`
+   * returns. It is not answered while `room` says that the client has none.
    */
-  read(query: Uint8Array, done: (outcome: ReadOutcome) => void, room: () => Room = ALWAYS_FREE): void {
+  read(query: Uint8Array, done: (outcome: ReadOutcome) => void, room: () => Room = ALWAYS_FREE, demand?: Demand): void {
     const reads = this.#reads
     if (this.#isStopped) return reads.refuse(done, { kind: 'dropped', why: 'stopped' })
     if (reads.waiting >= this.#limits.readsWaitingMax) return reads.refuse(done, { kind: 'busy' })
     const token = ++this.#token
-    const answer = this.machine.read(token)
+    const answer = demand ? this.#levels.read(token, demand) : this.machine.read(token)
     if (answer.kind !== 'waiting') return reads.refuse(done, answer)
-    reads.add(token, { query, done, room })
+    reads.add(token, { query, done: demand ? this.#levels.telling(demand.level, done) : done, room })
     this.#requestFlush()
   }
 
@@ -341,6 +347,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     for (const { index, command, token } of committed) {
       if (this.#replyBytes >= this.#limits.replyBytesMax && index !== last) break
       last = index
+      this.#appliedIndex = index
       count++
       bytes += ENTRY_OVERHEAD_BYTES
       if (command === null) continue
@@ -351,7 +358,6 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
       if (token !== 0) this.#proposals.applyDone(token, reply)
     }
     this.#entriesApplied += count
-    this.#appliedIndex = last
     this.#snapshots.applied(bytes)
     this.machine.applied(last)
     return committed.slice(count)
@@ -372,6 +378,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     const { stateMachine } = this.#options
     this.#reads.drop(effects.droppedReads, 'leadership-lost')
     this.#reads.becameSafe(effects.safeReads)
+    this.#levels.endTurn(effects)
     // It was asked before it knew that it keeps none.
     if (this.machine.isStateless === true) this.#reads.dropAll('leadership-lost')
     const hasMore = !this.#ahead.stands && this.#reads.answer(this.#appliedIndex, (query) => stateMachine.query(query))

@@ -1,4 +1,4 @@
-/** Linearizable reads of this node: waiting until they are safe, then until the state has applied enough, then for their turn. */
+/** Reads of this node: waiting until they are safe, then until the state has applied enough, then for their turn. */
 import type { SafeReads } from '../../core/machine'
 import type { Room } from '../ports'
 import type { DriverLimits } from './limits'
@@ -40,6 +40,18 @@ export class Reads {
 
   becameSafe(reads: readonly SafeReads[]): void {
     for (const each of reads) this.#safe.push(each)
+  }
+
+  /** The read may be answered from the state as it is. */
+  release(token: number): void {
+    this.#ready.push(token)
+  }
+
+  /** Ends a read without an answer. */
+  end(token: number, outcome: ReadOutcome): void {
+    const read = this.#reads.get(token)
+    this.#reads.delete(token)
+    if (read) this.refuse(read.done, outcome)
   }
 
   /** Those whose client had no room are looked at again. */
@@ -91,11 +103,7 @@ export class Reads {
   }
 
   drop(tokens: Iterable<number>, why: 'leadership-lost' | 'stopped'): void {
-    for (const token of tokens) {
-      const read = this.#reads.get(token)
-      this.#reads.delete(token)
-      if (read) this.refuse(read.done, { kind: 'dropped', why })
-    }
+    for (const token of tokens) this.end(token, { kind: 'dropped', why })
   }
 
   dropAll(why: 'leadership-lost' | 'stopped'): void {

@@ -1,7 +1,7 @@
 /** What a node process gives its driver, and what it gets back. */
 import type { Failure, Random } from '../../core/base'
 import type {
-  FrameRefusal, LeadershipTerm, MachineEvent, MachineStatus, ProposalRefusal, Protocol, ProtocolMachine, SnapshotHead, Timing,
+  DemandRefusal, FrameRefusal, LeadershipTerm, MachineEvent, MachineStatus, ProposalRefusal, Protocol, ProtocolMachine, SnapshotHead, Standing, Timing,
 } from '../../core/machine'
 import type { MemberClaim } from '../../core/observation'
 import type { StateMachine } from '../../core/statemachine'
@@ -34,11 +34,21 @@ export interface DriverOptions<Machine extends ProtocolMachine = ProtocolMachine
   readonly onStopped?: (failure: Failure<StorageFailureCode>) => void
   /** The state was replaced by that of a snapshot as of `index`: one from another member, or at start before anything is applied. */
   readonly onRestored?: (index: number) => void
+  /** The lineage of positions, and a clock that never goes back. Left out: the lineage is `groupId`, and the age of the state is unknown. */
+  readonly levels?: { readonly lineage: () => string; readonly nowMs: () => number }
   readonly limits?: Partial<DriverLimits>
 }
 
+/** Nothing was done about a request with a demand. */
+interface Unmet {
+  readonly kind: 'unmet'
+  readonly why: DemandRefusal
+}
+
+/** An answer has a `standing` if its request had a demand. */
 export type ProposalOutcome =
-  | { readonly kind: 'applied'; readonly reply: Uint8Array }
+  | { readonly kind: 'applied'; readonly reply: Uint8Array; readonly standing?: Standing }
+  | Unmet
   /** Nothing was appended: the command is over `commandBytesMax`. */
   | { readonly kind: 'too-large' }
   | ProposalRefusal
@@ -47,7 +57,8 @@ export type ProposalOutcome =
 export type OnTentative = (reply: Uint8Array, term: LeadershipTerm) => void
 
 export type ReadOutcome =
-  | { readonly kind: 'answered'; readonly reply: Uint8Array }
+  | { readonly kind: 'answered'; readonly reply: Uint8Array; readonly standing?: Standing }
+  | Unmet
   | { readonly kind: 'not-leader'; readonly leaderId: string | null }
   | { readonly kind: 'busy' }
   /** Leadership was lost or the node stopped before the read was safe, or nobody waits for its answer. Reads change nothing: ask again elsewhere. */

@@ -45,6 +45,8 @@ const schema = v.object({
   unreached: v.exactOptional(v.pipe(v.array(placeSchema), v.maxLength(NODES_MAX))),
   /** What its nodes run with; absent where it was created with none. */
   options: v.exactOptional(protocolOptions),
+  /** How many forced recoveries were begun. Each one ends the sessions of clients; left out: none. */
+  recoveries: v.exactOptional(v.pipe(v.number(), v.safeInteger(), v.minValue(0))),
   /** The members that it was created with: what a log begins with. */
   founders: members,
   nodes: v.pipe(
@@ -88,6 +90,12 @@ export function parseClusterFile(content: unknown): ClusterFile | null {
   const parsed = v.safeParse(anyVersion, content)
   return parsed.success ? parsed.output : null
 }
+
+/** Marks exactly these members as given up. Giving up any begins a forced recovery. */
+export const withLost = (file: ClusterFile, nodeIds: readonly string[]): ClusterFile => ({
+  ...file, ...(nodeIds.length > 0 && { recoveries: (file.recoveries ?? 0) + 1 }),
+  nodes: file.nodes.map(({ lost: _, ...each }) => (nodeIds.includes(each.nodeId) ? { ...each, lost: true } : each)),
+})
 
 const FILE = 'cluster.json'
 

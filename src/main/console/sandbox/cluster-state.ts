@@ -29,6 +29,7 @@ export function describeCluster(cluster: Described, nodes: readonly Node[], faul
   const sshConfig = file.nodes.find(({ host }) => host?.config !== undefined)?.host?.config
   return {
     ...(sshConfig !== undefined && { sshConfig }),
+    ...(file.recoveries !== undefined && { recoveries: file.recoveries }),
     ...(formerPlaces(file).length > 0 && { formerHosts: formerPlaces(file).map(({ name }) => name) }),
     clusterId, protocol, phase, nodes: nodes.map((node) => asHeard(asLeft(node.describe(), cluster), cluster.observation(node.nodeId))), faults,
     credentialsFile: home.path(CREDENTIALS_FILE),

@@ -10,7 +10,7 @@ import type { HostCode } from '../hosts'
 import { Runner } from '../operations'
 import { orAfter } from '../time/or-after'
 import { claimChange } from './claims'
-import { memberFolder, type ClusterFile, type Placed } from './cluster-file'
+import { memberFolder, withLost, type ClusterFile, type Placed } from './cluster-file'
 import { mostOf } from './copies'
 import type { MemberFolder } from './credentials'
 import { clearMember, formerPlaces, stopOnHosts } from './clearing'
@@ -309,7 +309,7 @@ export class Cluster {
 
   /** On disk when this returns. With an empty list nobody is given up after all. */
   giveUp(nodeIds: readonly string[]): Promise<Result<null, LifeCode>> {
-    this.remember({ ...this.remembered, nodes: this.remembered.nodes.map(({ lost: _, ...each }) => (nodeIds.includes(each.nodeId) ? { ...each, lost: true } : each)) })
+    this.remember(withLost(this.remembered, nodeIds))
     return this.options.write()
   }
 
@@ -357,7 +357,7 @@ export class Cluster {
       },
       linkRules: () => rulesFor(nodeId, this.remembered.nodes.map((each) => each.nodeId), this.faults.map((each) => each.fault)),
       behaviour: () => this.lies.get(nodeId)?.lie ?? 'honest',
-      addresses: () => this.members,
+      addresses: () => ({ members: this.members, recoveries: this.remembered.recoveries ?? 0 }),
       isLost: () => this.lost.includes(nodeId), mayReturn: async () => !(await this.options.follow()),
     })
     const poll = new NodePoll({ clusterId, node, nowMs, onObservation: (observation) => this.observed(observation) })

@@ -27,6 +27,7 @@ export function nodeStart(file: ClusterFile, node: ClusterFile['nodes'][number],
     members: (among ?? founders).map((each) => ({ ...addressOf(each, hostOf), member: each.member })),
     protocol, options: optionsOf(protocol, options), forced: null, timing: timingOf(file),
     keys: publicKeys === undefined ? null : { privateKeyFile: folder.path(SIGNING_KEY_FILE), publicKeys, ...(clientKey === undefined ? {} : { clientKey }) },
+    ...(file.recoveries === undefined ? {} : { recoveries: file.recoveries }),
     ...(proofs === undefined ? {} : { proofs }),
     ...(refills === undefined ? {} : { isRefill: refills }),
   }

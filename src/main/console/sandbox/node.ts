@@ -131,7 +131,7 @@ export class Node {
   }
 
   applyAddresses(): void {
-    this.process?.post({ kind: 'members', members: this.options.addresses() })
+    this.process?.post({ kind: 'members', ...this.options.addresses() })
   }
 
   /** Ready, or the reason why not; after a while it answers although the node is still starting: `state` and `reason` tell how it goes on. */

@@ -70,7 +70,7 @@ export interface NodeOptions {
   /** Its host ended and is back. Returns whether the node is still wanted there. */
   readonly mayReturn: () => Promise<boolean>
   /** Where the members of the cluster are now; asked for at every start. */
-  readonly addresses: () => readonly PeerAddress[]
+  readonly addresses: () => { readonly members: readonly PeerAddress[]; readonly recoveries: number }
 }
 
 export interface OwnedCluster {

@@ -65,6 +65,8 @@ async function goOnWith(cluster: Cluster, nodeId: string, lastIndex: number, sta
   const node = cluster.node(nodeId)
   if (!node) return fail('not-found', `There is no node ${nodeId} in this cluster.`)
   const members = cluster.members.filter((each) => staying.includes(each.nodeId))
+  // Tells them the new lineage before any index is used again.
+  for (const each of staying) cluster.node(each)?.applyAddresses()
   const forced = await node.restartForced({ members, lastIndex })
   // It runs on as it was: nothing was changed.
   if (!forced.ok) await node.start()
