@@ -28,18 +28,14 @@ import { Reads } from './reads'
 import { recover } from './recovery'
 import type { SnapshotStore } from './snapshot-store'
 import { Snapshots } from './snapshots'
+import { StoreRequests } from './store-requests'
 import { Traffic } from './traffic'
 import type { DriverOptions, DriverStatistics, DriverStatus, OnTentative, ProposalOutcome, ReadOutcome } from './types'
+import { Writes } from './writes'
 
 /** What an entry weighs in the log beside its command, so that one that holds none counts too. */
 const ENTRY_OVERHEAD_BYTES = 24
 const ALWAYS_FREE = (): Room => 'free'
-
-/** A write that is not yet durable. One without records rides on those before it. */
-interface PendingWrite {
-  readonly persist: Persist
-  readonly hasRecords: boolean
-}
 
 /** What a turn gave for the state, where a snapshot has to be installed first. */
 type StateStep = Pick<Effects, 'install' | 'apply' | 'checkpoint'>
@@ -51,9 +47,11 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly #proposals = new Proposals()
   readonly #reads: Reads
   readonly #levels: Levels
+  /** Null unless the machine is a store. */
+  readonly #requests: StoreRequests | null
   readonly #controls = new Controls()
   readonly #traffic = new Map<string, Traffic>()
-  readonly #writes: PendingWrite[] = []
+  readonly #writes = new Writes()
   readonly #ahead: Ahead
   readonly #snapshots: Snapshots
   /** What is to be done to the state, in order: some waits for a snapshot that is being installed, or for the next turn. */
@@ -73,7 +71,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   static open<Machine extends ProtocolMachine>(options: DriverOptions<Machine>): Result<Driver<Machine>, 'corrupt'> {
     const limits = { ...DRIVER_LIMITS, ...options.limits }
     const recovered = recover(options, limits)
-    return recovered.ok ? ok(new Driver(options, limits, recovered.value.machine, recovered.value.store)) : recovered
+    return recovered.ok ? ok(new Driver({ ...options, stateMachine: recovered.value.stateMachine }, limits, recovered.value.machine, recovered.value.store)) : recovered
   }
 
   private constructor(options: DriverOptions<Machine>, limits: DriverLimits, machine: Machine, store: SnapshotStore) {
@@ -85,6 +83,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     this.machine = machine
     this.#appliedIndex = store.latest()?.index ?? 0
     this.#levels = new Levels(options, machine, this.#reads, () => this.#appliedIndex)
+    this.#requests = 'request' in machine ? new StoreRequests(machine, this.#proposals, this.#reads, this.#levels.lineage) : null
     this.#snapshots = new Snapshots({
       machine, stateMachine, store, limits,
       append: (records, durable) => this.#append(records, durable),
@@ -123,13 +122,14 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     const { commandBytesMax, proposalsWaitingMax, turnBytesMax } = this.#limits
     const proposals = this.#proposals
     if (this.#isStopped) return proposals.refuseAtOnce(done, { kind: 'not-leader', leaderId: null })
-    const why = demand && this.#levels.refusalOf(demand)
+    const why = demand && !this.#requests && this.#levels.refusalOf(demand)
     if (why) return proposals.refuseAtOnce(done, { kind: 'unmet', why })
     if (command.length > commandBytesMax) return proposals.refuseAtOnce(done, { kind: 'too-large' })
     if (proposals.waiting >= proposalsWaitingMax || proposals.collectedBytes + command.length > turnBytesMax) {
       return proposals.refuseAtOnce(done, { kind: 'busy' })
     }
-    proposals.collect(++this.#token, command, demand ? this.#levels.telling('strong', done) : done, this.#ahead.isPossible ? onTentative : undefined)
+    if (this.#requests) this.#requests.ask(proposals.add(++this.#token, done), 'command', command, demand)
+    else proposals.collect(++this.#token, command, demand ? this.#levels.telling('strong', done) : done, this.#ahead.isPossible ? onTentative : undefined)
     this.#requestFlush()
   }
 
@@ -142,10 +142,20 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     if (this.#isStopped) return reads.refuse(done, { kind: 'dropped', why: 'stopped' })
     if (reads.waiting >= this.#limits.readsWaitingMax) return reads.refuse(done, { kind: 'busy' })
     const token = ++this.#token
+    if (this.#requests) {
+      reads.add(token, { query, done, room })
+      this.#requests.ask(token, 'query', query, demand)
+      return this.#requestFlush()
+    }
     const answer = demand ? this.#levels.read(token, demand) : this.machine.read(token)
     if (answer.kind !== 'waiting') return reads.refuse(done, answer)
     reads.add(token, { query, done: demand ? this.#levels.telling(demand.level, done) : done, room })
     this.#requestFlush()
+  }
+
+  /** The state as it is: that of the state machine, or a store's own. */
+  get state(): Pick<DriverOptions['stateMachine'], 'query' | 'hash'> {
+    return this.#options.stateMachine
   }
 
   /** Asks something of the group itself. `done` is called exactly once; a refusal may come before `control` returns. */
@@ -222,7 +232,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   stop(): void {
     if (this.#isStopped) return
     this.#isStopped = true
-    this.#writes.length = 0
+    this.#writes.stop()
     this.#steps = []
     this.#snapshots.stop()
     this.#proposals.stop()
@@ -252,13 +262,15 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   }
 
   #persist(persist: Persist): void {
-    const hasRecords = persist.records.length > 0
-    if (!hasRecords && this.#writes.length === 0) return this.#durable(persist)
-    const write: PendingWrite = { persist, hasRecords }
-    this.#writes.push(write)
-    if (!hasRecords) return
+    if (!this.#writes.add(persist)) return this.#durable(persist)
+    if (persist.records.length === 0) return
     this.#appends++
-    const locations = this.#append(persist.records, () => { this.#completed(write) })
+    // A store has applied its records already.
+    if (this.#requests) for (const { payload } of persist.records) this.#snapshots.applied(payload.length)
+    const locations = this.#append(persist.records, () => {
+      for (const each of this.#writes.completed(persist)) this.#durable(each)
+      this.#requestFlush()
+    })
     this.machine.located(persist.completion, locations)
   }
 
@@ -268,14 +280,6 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
       if (result.ok) durable()
       else this.#fail(result.error)
     })
-  }
-
-  #completed(write: PendingWrite): void {
-    assert(this.#writes[0] === write, 'writes become durable in the order given')
-    const next = this.#writes.findIndex((each, i) => i > 0 && each.hasRecords)
-    const done = this.#writes.splice(0, next < 0 ? this.#writes.length : next)
-    for (const each of done) this.#durable(each.persist)
-    this.#requestFlush()
   }
 
   #durable(persist: Persist): void {
@@ -382,6 +386,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     // It was asked before it knew that it keeps none.
     if (this.machine.isStateless === true) this.#reads.dropAll('leadership-lost')
     const hasMore = !this.#ahead.stands && this.#reads.answer(this.#appliedIndex, (query) => stateMachine.query(query))
+    this.#requests?.answer(effects.answers)
     for (const { token, refusal } of effects.refused) this.#proposals.refuse(token, refusal)
     for (const { token, outcome } of effects.controls) this.#controls.settle(token, outcome)
     return hasMore

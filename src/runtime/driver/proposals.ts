@@ -1,5 +1,5 @@
 /** Proposals of this node from their arrival to their outcome: first collected for the turn, then with the machine. */
-import type { LeadershipTerm, ProposalRefusal } from '../../core/machine'
+import type { LeadershipTerm, Standing } from '../../core/machine'
 import type { OnTentative, ProposalOutcome } from './types'
 
 type Done = (outcome: ProposalOutcome) => void
@@ -34,6 +34,12 @@ export class Proposals {
     if (onTentative) this.#onTentative.set(token, onTentative)
   }
 
+  /** Adds a proposal that goes to the machine at once. Returns its token. */
+  add(token: number, done: Done): number {
+    this.#waiting.set(token, done)
+    return token
+  }
+
   /** Hands over what was collected since the last call. */
   takeCollected(): { readonly commands: readonly Uint8Array[]; readonly tokens: readonly number[] } {
     const collected = { commands: this.#commands, tokens: this.#tokens }
@@ -52,16 +58,16 @@ export class Proposals {
     this.#onTentative.get(token)?.(reply, term)
   }
 
-  applyDone(token: number, reply: Uint8Array): void {
+  applyDone(token: number, reply: Uint8Array, standing?: Standing): void {
     const done = this.#waiting.get(token)
     if (done === undefined) return
     this.#waiting.delete(token)
     this.#onTentative.delete(token)
     this.applied++
-    done({ kind: 'applied', reply })
+    done(standing ? { kind: 'applied', reply, standing } : { kind: 'applied', reply })
   }
 
-  refuse(token: number, refusal: ProposalRefusal): void {
+  refuse(token: number, refusal: Exclude<ProposalOutcome, { kind: 'applied' }>): void {
     const done = this.#waiting.get(token)
     if (done === undefined) return
     this.#waiting.delete(token)

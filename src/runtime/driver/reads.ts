@@ -1,5 +1,5 @@
 /** Reads of this node: waiting until they are safe, then until the state has applied enough, then for their turn. */
-import type { SafeReads } from '../../core/machine'
+import type { SafeReads, Standing } from '../../core/machine'
 import type { Room } from '../ports'
 import type { DriverLimits } from './limits'
 import type { ReadOutcome } from './types'
@@ -45,6 +45,15 @@ export class Reads {
   /** The read may be answered from the state as it is. */
   release(token: number): void {
     this.#ready.push(token)
+  }
+
+  /** Passes on the reply of a store. A reply is not kept for a client that has no room for it. */
+  answerWith(token: number, reply: Uint8Array, standing?: Standing): void {
+    const read = this.#reads.get(token)
+    if (read?.room() !== 'free') return this.end(token, { kind: 'busy' })
+    this.#reads.delete(token)
+    this.answered++
+    read.done(standing ? { kind: 'answered', reply, standing } : { kind: 'answered', reply })
   }
 
   /** Ends a read without an answer. */

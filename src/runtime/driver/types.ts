@@ -18,7 +18,10 @@ export interface DriverOptions<Machine extends ProtocolMachine = ProtocolMachine
   readonly random: Random
   readonly storage: Storage
   readonly transport: Transport
+  /** Not used for a store, which keeps its own state. */
   readonly stateMachine: StateMachine
+  /** The wall clock in whole milliseconds. Stores need it. */
+  readonly wallMs?: () => number
   /** All that the storage found at start, in the order written. Read once, during construction. */
   readonly recovered: Iterable<RecoveredRecord>
   /**
