@@ -85,6 +85,8 @@ export const CONSOLE_SENTENCES = {
   'incident.leaderless': 'Nobody leads.',
   'incident.took-over': '{leader} took over in {fenceKey} {fence}.',
   'incident.took-over.after': '{leader} took over after {afterMs} in {fenceKey} {fence}.',
+  'incident.waiting': 'Writes wait.',
+  'incident.went-on': 'Writes went on after {afterMs}.',
   'incident.led-again': '{leader} led again in {fenceKey} {fence}.',
   'incident.led-again.after': '{leader} led again after {afterMs} in {fenceKey} {fence}.',
   'incident.cost.none': 'No write waited, none failed.',

@@ -21,6 +21,8 @@ export interface IncidentCost {
   readonly leaderlessMs: number
   /** Null if somebody leads now. */
   readonly leaderlessSinceMs: number | null
+  /** The cluster elects nobody: the two times above are times without writes. */
+  readonly hasNoElections?: true
   /** Requests of the console's own load, and the writes among them; null if no load ran, so that nobody counted. */
   readonly requests: { readonly waited: number; readonly failed: number; readonly writesWaited: number; readonly writesFailed: number } | null
 }

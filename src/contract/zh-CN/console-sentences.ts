@@ -83,6 +83,8 @@ export default {
   'incident.leaderless': '目前没有领导者。',
   'incident.took-over': '{leader} 在{fenceKey} {fence} 接任。',
   'incident.took-over.after': '{afterMs}后，{leader} 在{fenceKey} {fence} 接任。',
+  'incident.waiting': '写入正在等待。',
+  'incident.went-on': '写入在 {afterMs} 后恢复。',
   'incident.led-again': '{leader} 在{fenceKey} {fence} 重新领导。',
   'incident.led-again.after': '{afterMs}后，{leader} 在{fenceKey} {fence} 重新领导。',
   'incident.cost.none': '没有写入等待，也没有失败。',

@@ -230,6 +230,8 @@ export interface ExpectedMember {
   readonly name: string
   readonly endpoint: string
   readonly voter: boolean
+  /** It votes and keeps no data. */
+  readonly witness?: boolean
   /** The machine that it runs on, where other members may run on it too. */
   readonly host?: string
   /** What fails together, as people call it: a rack or a zone. */

@@ -1,12 +1,14 @@
 /** One sentence, three answers: whether writes go on, who leads, and what is wrong. */
 import { isUnknown } from '../observation'
 import { accusationsOf } from './accusations'
+import { lineupTrouble, smallerMargin, whoStandsWhere, whyWritesWait } from './configuration'
 import type { Earlier } from './earlier'
 import { stopsWrites } from './issues'
 import { cutOff, PARTITION } from './link-issues'
 import { lacksMajority } from './margin'
-import { fenceParameters, listed, sentence } from './sentence'
+import { about, fenceParameters, sentence } from './sentence'
 import { beginningsOf, reignKey, type Beginnings } from './since'
+import { conflictsIn, storeNews, tooFewFor, whoTakesWrites } from './store'
 import { nameOf, type Survey, type Voice } from './survey'
 import type { GroupDerivation, HealthIssue, IssueCode, MemberState, Need, QuorumMargin, Sentence } from './types'
 
@@ -27,8 +29,7 @@ export interface Findings {
 }
 
 const inOrder = (first: Sentence, ...rest: readonly Sentence[]): Sentence => ({ ...first, rest: [...(first.rest ?? []), ...rest] })
-const about = (key: string, voices: readonly Pick<Voice, 'name'>[], more: Sentence['parameters'] = {}): Sentence => sentence(key, { names: listed(voices), count: voices.length, ...more })
-const silentIn = ({ voters }: Survey): Voice[] => voters.filter((voice) => !voice.answering)
+const silentIn = ({ counted }: Survey): Voice[] => counted.filter((voice) => !voice.answering)
 
 function worstIssue({ survey, earlier, issues }: Findings): HealthIssue | undefined {
   const lasts = survey.nowMs - (earlier.strainedSinceMs ?? survey.nowMs) >= STRAINED_MS_MIN
@@ -48,11 +49,13 @@ export function needOf(findings: Findings): Need {
   if (state === 'no-quorum' || issue?.severity === 'critical' || (state === 'at-risk' && margin.canLose === 0 && !isUnrecorded(survey))) return 'needs-you'
   // From here, a cluster that has lost its power looks like one that cannot be reached.
   if (state === 'unknown' && survey.voters.some(({ stale, observation }) => !stale && observation?.reachability === 'timeout')) return 'needs-you'
-  return state === 'stopped' || (state === 'quorate' && issue === undefined) ? 'well' : 'watch'
+  return state === 'stopped' || (state === 'quorate' && issue === undefined && conflictsIn(survey) === 0) ? 'well' : 'watch'
 }
 
 function whoLeads(survey: Survey, { reigns }: Beginnings): Sentence {
-  const { reign, nowMs } = survey
+  const { reign, nowMs, lineup, rule } = survey
+  if (lineup !== null) return whoStandsWhere(lineup)
+  if (typeof rule === 'object') return whoTakesWrites(survey, rule)
   if (reign === null || reign.leaderId === null) return sentence('leads.nobody')
   const words = { leader: nameOf(survey, reign.leaderId), ...fenceParameters(reign.fence) }
   if (isUnknown(reign.fence)) return sentence('leads.unfenced', words)
@@ -68,7 +71,7 @@ function whoIsSilent(survey: Survey, silent: readonly Voice[]): Sentence {
   const [reason] = reasons.size === 1 ? reasons : ['unknown']
   for (const kind of silent.length > 1 && reason !== 'stopped' && reason !== 'damaged' ? (['host', 'domain'] as const) : []) {
     const place = silent[0]?.[kind]
-    if (place !== undefined && survey.voters.every((voice) => voice.answering !== (voice[kind] === place))) return about(`trouble.${kind}`, silent, { place })
+    if (place !== undefined && survey.counted.every((voice) => voice.answering !== (voice[kind] === place))) return about(`trouble.${kind}`, silent, { place })
   }
   return about(`trouble.${reason}`, silent)
 }
@@ -87,10 +90,11 @@ function troubleOf(findings: Findings): Sentence | null {
   const { survey, margin } = findings
   const proofs = survey.voices.filter(({ id }) => survey.lost.has(id))
   if (proofs.length > 0) return about(`trouble.data-lost.${proofs.some(({ id }) => typeof survey.lost.get(id)?.leaderId === 'string') ? 'leader' : 'own'}`, proofs)
-  if (margin.answering < margin.voters) return silence(findings)
+  if (silentIn(survey).length > 0) return silence(findings)
   const beyond = cutOff(survey)
   if (beyond.length > 0) return about('trouble.cut-off', beyond)
   if (!survey.quorum) return null
+  if (survey.lineup !== null) return lineupTrouble(survey, survey.lineup)
   const apart = survey.voters.filter(({ id }) => survey.reign?.agreeing.has(id) !== true)
   if (apart.length === 0) return margin.faulty > 0 ? about('trouble.misbehaves', accusedIn(survey)) : null
   if (apart.every(({ id }) => survey.mute.has(id))) return about('trouble.mute', apart)
@@ -102,8 +106,19 @@ function troubleOf(findings: Findings): Sentence | null {
 const cutBesides = ({ issues }: Findings, trouble: Sentence | null): Sentence[] =>
   (trouble === null || trouble.key === 'trouble.cut-off' ? [] : issues.filter(({ key }) => key === PARTITION).map((issue) => issue.sentence))
 
+const asSentence = (trouble: Sentence | null): Sentence[] => (trouble === null ? [] : [sentence('margin.lost', { ...trouble.parameters, troubleKey: trouble.key })])
+
+function marginInWords({ survey, margin }: Findings, trouble: Sentence | null): Sentence[] {
+  const { voters, agreeing } = margin
+  const canLose = margin.canLose ?? 0
+  if (survey.lineup !== null) return [...asSentence(trouble), smallerMargin(survey, canLose)]
+  if (trouble !== null) return [sentence(canLose > 0 ? 'margin.more' : 'margin.none', { ...trouble.parameters, troubleKey: trouble.key, canLose })]
+  if (typeof survey.rule === 'object') return [sentence(canLose > 0 ? 'margin.store.whole' : 'margin.store.small', { voters, canLose })]
+  return [sentence(canLose > 0 ? 'margin.whole' : voters === 1 ? 'margin.single' : 'margin.small', { agreeing, voters, canLose })]
+}
+
 function whatIsWrong(findings: Findings): Sentence[] {
-  const { survey, margin: { voters, agreeing, critical } } = findings
+  const { survey, margin: { critical } } = findings
   const canLose = findings.margin.canLose ?? 0
   if (isUnrecorded(survey)) return [about('margin.unrecorded', silentIn(survey))]
   const trouble = findings.state === 'at-risk' ? troubleOf(findings) : null
@@ -112,9 +127,8 @@ function whatIsWrong(findings: Findings): Sentence[] {
   return [
     ...(isNews ? [issue.sentence] : []),
     ...cutBesides(findings, trouble),
-    trouble === null
-      ? sentence(canLose > 0 ? 'margin.whole' : voters === 1 ? 'margin.single' : 'margin.small', { agreeing, voters, canLose })
-      : sentence(canLose > 0 ? 'margin.more' : 'margin.none', { ...trouble.parameters, troubleKey: trouble.key, canLose }),
+    ...marginInWords(findings, trouble),
+    ...storeNews(survey, trouble === null),
     // Voters that share a host or a zone are lost together, which their number does not tell.
     ...(canLose > 0 && critical.length > 0 ? [sentence(`margin.places.${critical.length === 1 ? 'one' : 'any'}`, { places: critical.join(', ') })] : []),
   ]
@@ -130,15 +144,21 @@ function withQuorum(findings: Findings, beginnings: Beginnings): Sentence {
   return inOrder(sentence('writes.go-on'), leads, ...whatIsWrong(findings))
 }
 
+function whyStopped({ survey, margin: { answering, voters } }: Findings): Sentence {
+  if (survey.lineup !== null) return whyWritesWait(survey).sentence
+  return typeof survey.rule === 'object' ? tooFewFor(survey, survey.rule) : sentence(lacksMajority(survey) ? 'leads.too-few' : 'leads.undecided', { answering, voters })
+}
+
 function withoutQuorum(findings: Findings, { outage }: Beginnings): Sentence {
-  const { survey, margin: { answering, voters } } = findings
+  const { survey, margin } = findings
+  const lacksReaders = typeof survey.rule === 'object' && margin.agreeing >= survey.rule.write
   const forMs = survey.nowMs - (outage?.sinceMs ?? survey.nowMs)
   const trouble = troubleOf(findings)
   return inOrder(
-    forMs > 0 ? sentence('writes.stopped-for', { forMs }) : sentence('writes.stopped'),
-    sentence(lacksMajority(survey) ? 'leads.too-few' : 'leads.undecided', { answering, voters }),
+    lacksReaders ? sentence('writes.unread') : forMs > 0 ? sentence('writes.stopped-for', { forMs }) : sentence('writes.stopped'),
+    whyStopped(findings),
     ...cutBesides(findings, trouble),
-    ...(trouble === null ? [] : [sentence('margin.lost', { ...trouble.parameters, troubleKey: trouble.key })]),
+    ...asSentence(trouble),
   )
 }
 

@@ -3,6 +3,7 @@ import { present } from '../base'
 import type { Claim, ClusterMoment, Fence } from '../observation'
 import { isUnknown, unknown } from '../observation'
 import { needOf, sentenceOf, sentenceOfAll, type Findings } from './answers'
+import { configurationOf } from './configuration'
 import { disagreementsOf } from './disagreements'
 import { earlierOf, recall, type Earlier } from './earlier'
 import { partsOf } from './groups'
@@ -12,8 +13,9 @@ import { knownData } from './lost-data'
 import { marginOf, stateOf } from './margin'
 import { matrixOf } from './matrix'
 import { behindSentence, CONSOLE, inGroup } from './sentence'
+import { storeOf } from './store'
 import type { Reign, Survey, Voice } from './survey'
-import { compareFences, surveyOf } from './survey'
+import { compareFences, holdersIn, surveyOf } from './survey'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import { topologyOf } from './topology'
 import type { ClusterDerivation, ClusterState, GroupDerivation, LogPositions, Thresholds } from './types'
@@ -46,7 +48,7 @@ function fenceClaim(survey: Survey): Claim<Fence> {
 }
 
 function positionsOf(survey: Survey): LogPositions[] {
-  return survey.voices.map(({ id, name, group, observation }) => {
+  return holdersIn(survey).map(({ id, name, group, observation }) => {
     const none = unknown(observation === null ? 'not-measured' : 'unreachable')
     const log = group?.log
     return {
@@ -84,6 +86,7 @@ function deriveGroup(groupId: string, moment: ClusterMoment, asOfMs: number, thr
   return { survey, earlier, group: {
     groupId, state, leader: leaderClaim(survey, state), fence: fenceClaim(survey), margin,
     matrix: matrixOf(survey), disagreements: disagreementsOf(survey), positions: positionsOf(survey), lag: lagOf(survey, earlier),
+    ...(survey.lineup !== null && { configuration: configurationOf(survey, survey.lineup) }), ...(typeof survey.rule === 'object' && { store: storeOf(survey, survey.rule) }),
   } }
 }
 

@@ -33,7 +33,8 @@ export function disagreementsOf(survey: Survey): Disagreement[] {
   const leader: Views = new Map<string, string[]>()
   const members: Views = new Map<string, string[]>()
   const fences = new Map<string, Views>()
-  for (const { id, group } of survey.voices) {
+  // A member that was left out is the last to hear of it.
+  for (const { id, group } of survey.lineup?.members ?? survey.voices) {
     if (group === null) continue
     const word = leaderText(survey, group)
     if (!isUnknown(word)) tell(leader, word, id)

@@ -1,14 +1,16 @@
 /** Changes worth a line in the list of events, found by comparing two moments of one cluster. */
 import type { Alarm, ClusterMoment, Fence, NodeObservation } from '../observation'
 import { isUnknown } from '../observation'
+import { whoStandsWhere, whyWritesWait } from './configuration'
 import { disagreementsOf } from './disagreements'
 import { earlierOf, linkKey, NOTHING_EARLIER, type Earlier } from './earlier'
 import { partsOf } from './groups'
 import { knownData } from './lost-data'
 import { lacksMajority, marginOf, stateOf } from './margin'
-import { fenceParameters, inGroup, lossInWords, sentence } from './sentence'
+import { fenceParameters, inGroup, listed, lossInWords, sentence } from './sentence'
 import { reignKey } from './since'
-import type { Survey } from './survey'
+import { conflictsIn, tooFewFor } from './store'
+import type { Lineup, Survey } from './survey'
 import { authoritativeMembers, compareFences, fenceLabel, fenceText, leads, mainGroup, nameOf, surveyOf } from './survey'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import type { ClusterEvent, Sentence, Severity, Thresholds } from './types'
@@ -45,7 +47,29 @@ function highestFence(survey: Survey): Fence | null {
   return highest
 }
 
+/** A new configuration is one event. It is a change of the leader only if another member stands first. */
+function lineupEvents(was: Lineup | null, is: Lineup): Draft[] {
+  if (was === null || is.fence.value <= was.fence.value) return []
+  const onlyIn = (one: Lineup, other: Lineup) => one.members.filter(({ id }) => !other.members.some((each) => each.id === id))
+  const [left, joined] = [onlyIn(was, is), onlyIn(is, was)]
+  const [how, who] = left.length > 0 ? ['left', left] : [joined.length > 0 ? 'joined' : 'same', joined]
+  const words = { fence: fenceLabel(is.fence), members: is.members.map(({ name }) => name).join(', '), howKey: `change.${how}`, names: listed(who), count: who.length }
+  const first = is.members[0]?.id
+  return [
+    draft('epoch-changed', left.length > 0 ? 'warning' : 'info', sentence('event.configuration', words), who[0]?.id),
+    ...(first === was.members[0]?.id ? [] : [draft('leader-elected', 'info', whoStandsWhere(is), first)]),
+  ]
+}
+
+function conflictEvents({ before, after }: Pair): Draft[] {
+  const count = conflictsIn(after)
+  // A member that does not answer may hold the only siblings.
+  if (![...before.voters, ...after.voters].every(({ answering }) => answering) || conflictsIn(before) > 0 === count > 0) return []
+  return [count > 0 ? draft('disagreement', 'warning', sentence('store.conflicts', { count })) : draft('agreement', 'info', sentence('event.merged'))]
+}
+
 function reignEvents({ before, after, earlier }: Pair): Draft[] {
+  if (after.lineup !== null) return lineupEvents(before.lineup, after.lineup)
   const drafts: Draft[] = []
   const known = highestFence(before)
   const now = highestFence(after)
@@ -79,7 +103,7 @@ function reachEvents({ earlier }: Pair, was: NodeObservation, is: NodeObservatio
 function roleEvents(was: NodeObservation, is: NodeObservation, name: string): Draft[] {
   const earlier = mainGroup(was)
   const group = mainGroup(is)
-  if (group === null || isUnknown(group.role)) return []
+  if (group === null || isUnknown(group.role) || group.route !== undefined) return []
   if (group.role === 'candidate') {
     const sameBid = earlier?.role === 'candidate' && !isUnknown(earlier.fence) && !isUnknown(group.fence) && fenceText(earlier.fence) === fenceText(group.fence)
     return sameBid ? [] : [draft('election-started', 'info', sentence(group.rule === 'byzantine' ? 'event.view-change-started' : 'event.election-started', { name, ...fenceParameters(group.fence) }), is.nodeId)]
@@ -126,7 +150,8 @@ function versionEvents(was: NodeObservation, is: NodeObservation, name: string):
 
 function memberEvents({ before, after }: Pair): Draft[] {
   const was = authoritativeMembers(before)
-  const is = authoritativeMembers(after)
+  // A member that is left out of a configuration is still a member of the cluster.
+  const is = after.lineup === null ? authoritativeMembers(after) : null
   const earlier = new Map((was !== null && is !== null ? was : before.moment.expected).map((member) => [member.id, member]))
   const now = new Map((was !== null && is !== null ? is : after.moment.expected).map((member) => [member.id, member]))
   const added = [...now.values()].filter(({ id }) => !earlier.has(id))
@@ -137,17 +162,24 @@ function memberEvents({ before, after }: Pair): Draft[] {
   ]
 }
 
+function quorumLost(survey: Survey, counts: Sentence['parameters']): Sentence {
+  if (survey.lineup !== null) return whyWritesWait(survey).sentence
+  return typeof survey.rule === 'object' ? tooFewFor(survey, survey.rule) : sentence('event.quorum-lost', counts)
+}
+
 function quorumEvents({ before, after, earlier }: Pair): Draft[] {
   const was = stateOf(before, NOTHING_EARLIER)
   const is = stateOf(after, NOTHING_EARLIER)
   const margin = marginOf(after, is)
   const counts = { answering: margin.answering, agreeing: margin.agreeing, voters: margin.voters }
   const lacked = was === 'no-quorum' && (earlier?.outage?.lackedMajority === true || lacksMajority(before))
-  if ((before.quorum || was === 'no-quorum') && !lacked && is === 'no-quorum' && lacksMajority(after)) return [draft('quorum-lost', 'critical', sentence('event.quorum-lost', counts))]
+  if ((before.quorum || was === 'no-quorum') && !lacked && is === 'no-quorum' && lacksMajority(after)) return [draft('quorum-lost', 'critical', quorumLost(after, counts))]
   if (was !== 'no-quorum' || !after.quorum) return []
   if (lacked) return [draft('quorum-regained', 'info', sentence('event.quorum-regained', counts))]
   const sinceMs = earlier?.outage?.sinceMs ?? null
-  return sinceMs === null ? [] : [draft('no-leader', 'info', sentence('event.no-leader', { forMs: Math.round(after.nowMs - sinceMs) }))]
+  if (sinceMs === null) return []
+  const forMs = Math.round(after.nowMs - sinceMs)
+  return [after.lineup === null ? draft('no-leader', 'info', sentence('event.no-leader', { forMs })) : draft('quorum-regained', 'info', sentence('event.writes-waited', { forMs }))]
 }
 
 function disagreementEvents({ before, after }: Pair): Draft[] {
@@ -155,7 +187,8 @@ function disagreementEvents({ before, after }: Pair): Draft[] {
   const is = disagreementsOf(after)
   const twoLeaders = (found: typeof is): boolean => found.some(({ about }) => about === 'leaders-in-one-reign')
   if (twoLeaders(is) && !twoLeaders(was)) return [draft('disagreement', 'critical', sentence('event.two-leaders', {}))]
-  // During an election members differ as a matter of course.
+  // During an election members differ as a matter of course, and so they do while a configuration spreads.
+  if (after.lineup !== null) return []
   const differed = before.quorum && was.length > 0
   if (after.quorum && is.length > 0 && !differed) return [draft('disagreement', 'warning', sentence('event.disagreement', { aboutKey: `about.${is[0]?.about ?? 'leader'}` }))]
   if (after.quorum && is.length === 0 && differed) return [draft('agreement', 'info', sentence('event.agreement', {}))]
@@ -177,7 +210,7 @@ function memberDrafts(pair: Pair, about: 'members' | 'group' | 'both'): Draft[] 
   })
 }
 
-const groupDrafts = (pair: Pair): Draft[] => [...lossEvents(pair), ...reignEvents(pair), ...quorumEvents(pair), ...memberEvents(pair), ...disagreementEvents(pair)]
+const groupDrafts = (pair: Pair): Draft[] => [...lossEvents(pair), ...reignEvents(pair), ...quorumEvents(pair), ...memberEvents(pair), ...disagreementEvents(pair), ...conflictEvents(pair)]
 
 /**
  * What changed between two moments, in the order in which it is best read. The first moment ever (`previous` null) changes nothing.

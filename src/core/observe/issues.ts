@@ -1,10 +1,12 @@
 /** Conditions that call for attention, each with whose word it rests on, a likely cause and what to do. */
 import type { Alarm, Reachability } from '../observation'
-import { isUnknown } from '../observation'
+import { ALARM_CODES, isUnknown } from '../observation'
 import { accusationsOf, MISBEHAVIOUR } from './accusations'
-import { isCutFromLeader, linkFailed } from './link-issues'
+import { smallerMargin, whyWritesWait } from './configuration'
+import { isCutBetween, isCutFromLeader, linkFailed } from './link-issues'
 import { lacksMajority } from './margin'
 import { CONSOLE, lossInWords, sentence } from './sentence'
+import { tooFewFor } from './store'
 import type { Survey, Voice } from './survey'
 import { nameOf } from './survey'
 import { figure } from './topology'
@@ -97,31 +99,36 @@ function lowAvailability({ survey, state, margin }: IssueInput): HealthIssue[] {
   }]
 }
 
+type Words = Pick<HealthIssue, 'sentence' | 'cause' | 'advice'>
+
+/** Why writes have stopped. */
+function outageOf(survey: Survey, counts: HealthIssue['sentence']['parameters']): Words & { readonly code: 'quorum-lost' | 'no-leader' } {
+  const { lineup, rule } = survey
+  if (lineup !== null) return { code: lacksMajority(survey) || lineup.members[0]?.answering === true ? 'quorum-lost' : 'no-leader', ...whyWritesWait(survey) }
+  if (typeof rule === 'object') return { code: 'quorum-lost', sentence: tooFewFor(survey, rule), cause: 'cause.several-down', advice: 'advice.restore-members' }
+  return lacksMajority(survey)
+    ? { code: 'quorum-lost', sentence: sentence('issue.quorum-lost', counts), cause: 'cause.majority-down', advice: 'advice.restore-majority' }
+    : { code: 'no-leader', sentence: sentence('issue.no-leader', counts), cause: 'cause.election-not-won', advice: 'advice.check-links' }
+}
+
 function quorumIssues({ survey, state, margin, disagreements }: IssueInput): HealthIssue[] {
   const { clusterId } = survey.moment
   const by = survey.voters.filter((voice) => voice.answering).map((voice) => voice.id)
   const measure = { value: margin.agreeing, limit: margin.needed, unit: 'voters' } as const
   const counts = { answering: margin.answering, agreeing: margin.agreeing, voters: margin.voters, needed: margin.needed }
-  if (state === 'no-quorum' && lacksMajority(survey)) {
-    return [{
-      key: 'quorum-lost', code: 'quorum-lost', severity: 'critical', clusterId, by: by.length > 0 ? by : [CONSOLE],
-      sentence: sentence('issue.quorum-lost', counts), cause: 'cause.majority-down', advice: 'advice.restore-majority', measure,
-    }]
-  }
   if (state === 'no-quorum') {
-    return [{
-      key: 'no-leader', code: 'no-leader', severity: 'critical', clusterId, by,
-      sentence: sentence('issue.no-leader', counts), cause: 'cause.election-not-won', advice: 'advice.check-links', measure,
-    }]
+    const outage = outageOf(survey, counts)
+    return [{ ...outage, key: outage.code, severity: 'critical', clusterId, by: by.length > 0 ? by : [CONSOLE], measure }]
   }
   if (state !== 'at-risk' || margin.canLose !== 0) return []
   // A single cause has an issue of its own, which says more.
-  const silent = survey.voters.filter((voice) => !voice.answering && !voice.stale).length
+  const silent = survey.counted.filter((voice) => !voice.answering && !voice.stale).length
   const others = survey.partition !== null || margin.faulty > 0 || survey.lost.size > 0 || disagreements.some(({ about }) => about !== 'members')
   if (silent + Number(others) === 1) return []
   return [{
     key: 'quorum-at-risk', code: 'quorum-at-risk', severity: 'warning', clusterId, by,
-    sentence: sentence('issue.quorum-at-risk', counts), cause: 'cause.members-missing', advice: 'advice.restore-members', measure,
+    sentence: survey.lineup === null ? sentence('issue.quorum-at-risk', counts) : smallerMargin(survey, 0),
+    cause: typeof survey.rule === 'object' ? 'cause.several-down' : 'cause.members-missing', advice: 'advice.restore-members', measure,
   }]
 }
 
@@ -158,7 +165,7 @@ function replicationLag({ survey, lag }: IssueInput): HealthIssue[] {
   const limit = survey.thresholds.lagEntries
   return lag.flatMap((each): HealthIssue[] => {
     if (isUnknown(each.entries) || each.entries <= BigInt(Math.floor(limit)) || survey.byId.get(each.nodeId)?.answering !== true) return []
-    if (isCutFromLeader(survey, each.nodeId) || isApart(survey, survey.byId.get(each.nodeId))) return []
+    if (isCutFromLeader(survey, each.nodeId) || isCutBetween(survey, each.nodeId, each.by) || isApart(survey, survey.byId.get(each.nodeId))) return []
     const value = Number(each.entries)
     return [{
       key: `replication-lag:${each.nodeId}`, code: 'replication-lag', severity: 'warning', clusterId: survey.moment.clusterId, nodeId: each.nodeId, by: [each.by],
@@ -187,13 +194,18 @@ function clusterAlarms({ survey }: IssueInput): HealthIssue[] {
   })
 }
 
+const STRANGER = { cause: 'cause.other-build', advice: 'advice.compare-members' }
+const EXPLAINED = new Map<string, Omit<Words, 'sentence'>>([
+  [ALARM_CODES.clockAhead, { cause: 'cause.clock', advice: 'advice.check-clock' }], [ALARM_CODES.unknownGroup, STRANGER], [ALARM_CODES.unknownMember, STRANGER],
+])
+
 function engineAlarms({ survey }: IssueInput): HealthIssue[] {
   return survey.voices.flatMap((voice) =>
     (voice.answering ? (voice.observation?.alarms ?? []) : []).filter((alarm) => !stopsWrites(alarm) && (alarm.code !== MISBEHAVIOUR || alarm.about === undefined)).map((alarm) => ({
       key: `engine-alarm:${voice.id}:${alarm.code}`, code: 'engine-alarm' as const, severity: CRITICAL_ALARM.test(alarm.code) ? ('critical' as const) : ('warning' as const),
       clusterId: survey.moment.clusterId, nodeId: voice.id, by: [voice.id],
       sentence: sentence('issue.engine-alarm', { name: voice.name, alarm: alarm.code, text: alarm.text }),
-      cause: 'cause.engine-says', advice: 'advice.see-engine',
+      cause: 'cause.engine-says', advice: 'advice.see-engine', ...EXPLAINED.get(alarm.code),
     })),
   )
 }

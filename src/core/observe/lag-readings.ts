@@ -2,7 +2,7 @@
 import type { GroupObservation, Measured, NodeObservation, PeerObservation, Position } from '../observation'
 import { isUnknown, unknown } from '../observation'
 import type { Survey, Voice } from './survey'
-import { compareFences, leads } from './survey'
+import { compareFences, holdersIn, leads, senderOf } from './survey'
 import type { FollowerLag } from './types'
 
 export interface LagReading {
@@ -72,8 +72,15 @@ function compared(voice: Voice, leader: Voice & { group: GroupObservation; obser
   }
 }
 
-/** One reading per member other than the leader; none at all while nobody leads. */
+/** What `sender` says of `voice`: one reading, or none. */
+const toldBy = (sender: Voice | undefined, voice: Voice): LagReading[] =>
+  sender?.group?.peers.filter(({ id }) => id === voice.id).slice(0, 1).map((peer) => told(voice, sender.id, sender.observation?.atMs ?? 0, peer)) ?? []
+
+/** At most one reading per member; none at all while a leader is missing. */
 export function lagReadings(survey: Survey): LagReading[] {
+  const { lineup, rule, voices } = survey
+  if (lineup !== null) return holdersIn(survey).flatMap((voice) => toldBy(senderOf(lineup, voice), voice))
+  if (typeof rule === 'object') return voices.flatMap((voice) => voices.flatMap((sender) => toldBy(sender, voice)).sort((one, other) => (other.distance ?? -1) - (one.distance ?? -1)).slice(0, 1))
   const leader = leadingVoice(survey)
   if (leader === null) return []
   const peers = new Map(leader.group.peers.map((peer) => [peer.id, peer]))

@@ -8,7 +8,7 @@ import type { HealthIssue, TopologyLink } from './types'
 export const PARTITION = 'link-failed:partition'
 
 /** The sides of a partition, first the one with most voters; empty if there is no partition. */
-function sidesOf({ partition, voices }: Survey): Voice[][] {
+export function sidesOf({ partition, voices }: Survey): Voice[][] {
   if (partition?.isCertain !== true) return []
   const votes = (side: readonly Voice[]): number => side.filter(({ voter }) => voter).length
   const sides = new Set(voices.map(({ id }) => partition.sideOf.get(id)).filter((side) => side !== undefined))
@@ -25,11 +25,11 @@ function missesWord({ byId, thresholds }: Survey, from: string, to: string): boo
   return isMissed && [from, to].every((id) => byId.get(id)?.answering)
 }
 
+export const isCutBetween = (survey: Survey, one: string, other: string): boolean =>
+  areApart(survey.partition, one, other) || missesWord(survey, other, one) || missesWord(survey, one, other)
+
 /** A cut between the member and the leader explains that it disagrees or lags. */
-export function isCutFromLeader(survey: Survey, id: string): boolean {
-  const leaderId = survey.reign?.leaderId ?? id
-  return areApart(survey.partition, id, leaderId) || missesWord(survey, leaderId, id) || missesWord(survey, id, leaderId)
-}
+export const isCutFromLeader = (survey: Survey, id: string): boolean => isCutBetween(survey, id, survey.reign?.leaderId ?? id)
 
 export function linkFailed({ survey, links }: { readonly survey: Survey; readonly links: readonly TopologyLink[] }): HealthIssue[] {
   const common = { code: 'link-failed', severity: 'warning', clusterId: survey.moment.clusterId, advice: 'advice.check-network' } as const

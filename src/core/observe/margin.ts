@@ -17,7 +17,7 @@ function isBlindSpot(voice: Voice, othersAnswer: boolean): boolean {
 }
 
 /** Voters that agree on a leader who does not deny it. */
-const agreeingIn = ({ reign }: Survey): ReadonlySet<string> => (reign === null || reign.denied ? new Set() : reign.agreeing)
+export const agreeingIn = ({ reign }: Survey): ReadonlySet<string> => (reign === null || reign.denied ? new Set() : reign.agreeing)
 
 export function hasBeenLed(moment: ClusterMoment): boolean {
   return moment.observations.some((observation) => {
@@ -28,21 +28,39 @@ export function hasBeenLed(moment: ClusterMoment): boolean {
   })
 }
 
-/** Too few voters answer for any election to be won. */
-export const lacksMajority = ({ electorates, voters }: Survey): boolean => spareAmong(electorates, new Set(voters.flatMap(({ id, answering }) => (answering ? [id] : [])))) < 0
+/** Too few voters are left for the group to get over it by itself: by an election, or by a new configuration. */
+export function lacksMajority(survey: Survey): boolean {
+  const { electorates, voters, lineup, deciders, rule } = survey
+  if (lineup !== null) return !voters.some(({ answering }) => answering) || (deciders !== null && lacksMajority(deciders))
+  return spareAmong(electorates, typeof rule === 'object' ? agreeingIn(survey) : new Set(voters.flatMap(({ id, answering }) => (answering ? [id] : [])))) < 0
+}
+
+/** Every member takes part, as the cluster was built. */
+function isWhole(survey: Survey): boolean {
+  const { voters, counted, lineup, deciders, rule, partition } = survey
+  if (agreeingIn(survey).size < voters.length || (typeof rule === 'object' && partition?.isCertain === true)) return false
+  return lineup === null || (lineup.outside.length === 0 && counted.every(({ answering }) => answering) && (deciders === null || isWhole(deciders)))
+}
+
+/** How many more members may fail after those of `gone`; negative if writes stop. A lineup needs one member, and the votes to take the others out. */
+function spareWithout(survey: Survey, gone: readonly string[]): number {
+  const { lineup, deciders, electorates } = survey
+  const left = new Set([...agreeingIn(survey)].filter((id) => !survey.lost.has(id) && !gone.includes(id)))
+  if (lineup === null) return spareAmong(electorates, left)
+  const votes = deciders === null ? Infinity : spareWithout(deciders, gone)
+  return Math.min(left.size - 1, left.size === lineup.members.length ? Math.max(0, votes) : votes)
+}
 
 export function stateOf(survey: Survey, earlier: { readonly everLed: boolean }): MemberState {
-  const { voters, rule, quorum } = survey
+  const { voters, rule, quorum, deciders } = survey
   if (voters.length === 0) return 'unknown'
-  if (quorum) {
-    const agreeing = agreeingIn(survey)
-    const whole = agreeing.size === voters.length
-    return whole && faultyAtLeast(accusationsOf(survey), agreeing) === 0 && survey.lost.size === 0 ? 'quorate' : 'at-risk'
-  }
+  // The members of a lineup name their first from the start: only the configuration group tells that the cluster is new.
+  if (deciders !== null && !hasBeenLed(deciders.moment) && !voters.some((voice) => isKnownDown(voice, true))) return 'starting'
+  if (quorum) return isWhole(survey) && faultyAtLeast(accusationsOf(survey), agreeingIn(survey)) === 0 && survey.lost.size === 0 ? 'quorate' : 'at-risk'
   if (voters.every((voice) => !voice.stale && voice.observation?.reachability === 'stopped')) return 'stopped'
   if (voters.every((voice) => voice.stale)) return 'unknown'
   const answering = voters.filter((voice) => voice.answering).length
-  if (answering > 0 && typeof rule !== 'object' && !earlier.everLed && !hasBeenLed(survey.moment)) return 'starting'
+  if (answering > 0 && typeof rule !== 'object' && deciders === null && !earlier.everLed && !hasBeenLed(survey.moment)) return 'starting'
   const blind = voters.filter((voice) => isBlindSpot(voice, answering > 0)).map(({ id }) => id)
   return blind.length > 0 && spareAmong(survey.electorates, new Set([...agreeingIn(survey), ...blind])) >= 0 ? 'unknown' : 'no-quorum'
 }
@@ -51,23 +69,24 @@ export function stateOf(survey: Survey, earlier: { readonly everLed: boolean }):
  * Hosts and failure domains without which no quorum is left, where more than one voter goes with them. A domain is left out if one of its
  * hosts is enough.
  */
-function placesOf(survey: Survey, reliable: ReadonlySet<string>, faulty: number): string[] {
+function placesOf(survey: Survey, faulty: number): string[] {
+  const reliable = new Set([...agreeingIn(survey), ...(survey.deciders === null ? [] : agreeingIn(survey.deciders))].filter((id) => !survey.lost.has(id)))
   const stopping = (kind: 'host' | 'domain'): readonly (readonly [string, readonly Voice[]])[] => {
-    const counted = survey.voters.filter((voice) => voice[kind] !== undefined && reliable.has(voice.id))
+    const counted = survey.counted.filter((voice) => voice[kind] !== undefined && reliable.has(voice.id))
     const places = [...new Set(counted.flatMap((voice) => voice[kind] ?? []))].map((place) => [place, counted.filter((voice) => voice[kind] === place)] as const)
-    return places.filter(([, lost]) => lost.length > 1 && spareAmong(survey.electorates, new Set([...reliable].filter((id) => !lost.some((voice) => voice.id === id)))) < faulty)
+    return places.filter(([, lost]) => lost.length > 1 && spareWithout(survey, lost.map(({ id }) => id)) < faulty)
   }
   const hosts = stopping('host').map(([host]) => host)
   return [...hosts, ...stopping('domain').flatMap(([domain, lost]) => (lost.some(({ host }) => host !== undefined && hosts.includes(host)) ? [] : [domain]))]
 }
 
-function criticalOf(survey: Survey, reliable: ReadonlySet<string>, faulty: number): string[] {
+function criticalOf(survey: Survey, faulty: number): string[] {
   const agreeing = agreeingIn(survey)
   const spare = spareAmong(survey.electorates, agreeing)
   const decisive = new Set(survey.electorates.filter((each) => spareAmong([each], agreeing) === spare).flatMap(({ ids }) => ids))
-  const canLose = spareAmong(survey.electorates, reliable) - faulty
+  const canLose = spareWithout(survey, []) - faulty
   const members = canLose <= 0 ? [...agreeing].filter((id) => decisive.has(id)) : []
-  return [...members, ...placesOf(survey, reliable, faulty)]
+  return [...members, ...placesOf(survey, faulty)]
 }
 
 /**
@@ -78,8 +97,7 @@ export function marginOf(survey: Survey, state: MemberState): QuorumMargin {
   const { voters, needed, quorum } = survey
   const agreeing = agreeingIn(survey)
   const faulty = faultyAtLeast(accusationsOf(survey), agreeing)
-  const reliable = new Set([...agreeing].filter((id) => !survey.lost.has(id)))
-  const spare = spareAmong(survey.electorates, reliable) - faulty
+  const spare = spareWithout(survey, []) - faulty
   const canLose = state === 'unknown' || state === 'stopped' ? null : quorum ? Math.max(spare, 0) : Math.min(-1, spare)
   return {
     voters: voters.length,
@@ -88,6 +106,6 @@ export function marginOf(survey: Survey, state: MemberState): QuorumMargin {
     faulty,
     needed,
     canLose,
-    critical: quorum ? criticalOf(survey, reliable, faulty) : [],
+    critical: quorum ? criticalOf(survey, faulty) : [],
   }
 }

@@ -2,10 +2,11 @@ import type { Claim, Fence, GroupObservation, Measured, Position } from '../obse
 import { isUnknown, knownOr, unknown } from '../observation'
 import { distanceBetween, leadingVoice } from './lag-readings'
 import type { Survey, Voice } from './survey'
-import { compareFences, fenceLabel, mainGroup, nameOf } from './survey'
+import { compareFences, fenceLabel, holdersIn, mainGroup, nameOf } from './survey'
 import type { DisagreementMatrix, MatrixCell, MatrixColumn } from './types'
 
 export const MATRIX_COLUMNS: readonly MatrixColumn[] = ['leader', 'fence', 'members', 'last', 'committed', 'applied', 'age']
+const LEADERLESS_COLUMNS: readonly MatrixColumn[] = ['members', 'age']
 
 /** The text of a leader cell where the member says that nobody leads. */
 export const NO_LEADER = 'none'
@@ -13,6 +14,8 @@ export const NO_LEADER = 'none'
 /** Membership as one comparable text: names in order, those that do not vote, or vote in one half of a joint configuration only, marked. */
 export function membersText(survey: Survey, group: GroupObservation): Measured<string> {
   if (isUnknown(group.members)) return group.members
+  // Along a route the order matters, and only its sender knows of a member that joins.
+  if (group.route !== undefined) return group.members.flatMap(({ id, voter, witness }) => (voter && witness !== true ? [nameOf(survey, id)] : [])).join(', ')
   const roster = survey.rosterOf(group.members)
   const known = survey.rosterTexts.get(roster)
   if (known !== undefined) return known
@@ -124,8 +127,9 @@ function cellsOf(survey: Survey, voice: Voice, reference: Reference): MatrixCell
 /** Who says what. Rows: members; columns: what they say of the leader, the fence, the membership and their own log. */
 export function matrixOf(survey: Survey): DisagreementMatrix {
   const reference = referenceOf(survey)
+  const columns = typeof survey.rule === 'object' ? LEADERLESS_COLUMNS : MATRIX_COLUMNS
   return {
-    columns: MATRIX_COLUMNS,
-    rows: survey.voices.map((voice) => ({ nodeId: voice.id, name: voice.name, stale: voice.stale, cells: cellsOf(survey, voice, reference) })),
+    columns,
+    rows: holdersIn(survey).map((voice) => ({ nodeId: voice.id, name: voice.name, stale: voice.stale, cells: cellsOf(survey, voice, reference).filter(({ column }) => columns.includes(column)) })),
   }
 }

@@ -31,6 +31,8 @@ export function samplesOf(observation: NodeObservation): Sample[] {
     position('last-index', group.log.last)
     position('committed-index', group.log.committed)
     position('applied-index', group.log.applied)
+    put('updates-on-one-disk', group.store?.onlyHere.updates)
+    put('open-conflicts', group.store?.conflicts.open)
     for (const peer of group.peers) {
       put('silent-ms', peer.lag.silentForMs, peer.id)
       if (isSilent(peer.lag)) continue

@@ -26,6 +26,8 @@ export function listed(voices: readonly Pick<Voice, 'name'>[]): string {
   return voices.length > NAMES_MAX ? `${names} +${voices.length - NAMES_MAX}` : names
 }
 
+export const about = (key: string, voices: readonly Pick<Voice, 'name'>[], more: Sentence['parameters'] = {}): Sentence => sentence(key, { names: listed(voices), count: voices.length, ...more })
+
 /** The same sentence about one group of several. */
 export const inGroup = (group: string, { key, parameters }: Sentence): Sentence => sentence('group.says', { ...parameters, groupKey: key, group })
 

@@ -2,9 +2,10 @@
  * The moment of one replication group, read once for all derivations: who is a member, who is a voter, whose word is fresh, and on which reign
  * (leader and fence) the voters agree.
  */
-import type { ClusterMoment, Fence, GroupObservation, Measured, MemberClaim, NodeObservation, QuorumRule } from '../observation'
-import { isDown, isUnknown, unknown } from '../observation'
+import type { ClusterMoment, Fence, GroupObservation, Measured, MemberClaim, NodeObservation, QuorumRule, Route } from '../observation'
+import { isDown, isUnknown, knownOr, unknown } from '../observation'
 import { ByzantineQuorum } from '../quorum'
+import { configurationPart, dataGroups, onlyVotes } from './groups'
 import { areApart, partitionOf, type Partition } from './partition'
 import { quorumSize } from './quorum-rule'
 import { rosterFinder, type Roster } from './roster'
@@ -47,6 +48,17 @@ export interface Electorate {
   readonly needed: number
 }
 
+/** The members of a group in which all hold every entry, by the newest configuration that anybody tells. */
+export interface Lineup {
+  readonly route: Route
+  readonly fence: Fence
+  /** In their order: the first takes writes. */
+  readonly members: readonly Voice[]
+  /** Expected members that are left out, or still join. */
+  readonly outside: readonly Voice[]
+  readonly witnesses: readonly Voice[]
+}
+
 export interface Survey {
   readonly moment: ClusterMoment
   readonly nowMs: number
@@ -55,7 +67,13 @@ export interface Survey {
   readonly voices: readonly Voice[]
   readonly byId: ReadonlyMap<string, Voice>
   readonly voters: readonly Voice[]
+  /** The members without which the cluster is worse than it was built: the voters, and with a lineup those outside it too. */
+  readonly counted: readonly Voice[]
   readonly rule: QuorumRule
+  /** Null if the group has no route. */
+  readonly lineup: Lineup | null
+  /** The configuration group, which decides who belongs; null if no member tells of one. */
+  readonly deciders: Survey | null
   /** The lists of members that members tell, and how each reads. */
   readonly rosterOf: (members: readonly MemberClaim[]) => Roster
   readonly rosterTexts: Map<Roster, string>
@@ -85,14 +103,47 @@ export function compareFences(left: Fence, right: Fence): number | null {
 }
 
 /** What a member says of its replication group; null if it takes part in several, which are looked at one by one (`partsOf`). */
-export const mainGroup = ({ groups }: NodeObservation): GroupObservation | null => (groups.length === 1 ? (groups[0] ?? null) : null)
+export function mainGroup(observation: NodeObservation): GroupObservation | null {
+  const groups = dataGroups(observation)
+  return groups.length === 1 && !onlyVotes(observation) ? (groups[0] ?? null) : null
+}
 
-export const leads = (group: Pick<GroupObservation, 'role'>): boolean => group.role === 'leader' || group.role === 'primary'
+/** Where every member is a primary, none leads. */
+export const leads = ({ role, rule }: Pick<GroupObservation, 'role' | 'rule'>): boolean => role === 'leader' || (role === 'primary' && typeof rule !== 'object')
+
+/** All members but those that only vote on who belongs. */
+export const holdersIn = ({ voices, lineup }: Survey): readonly Voice[] => (lineup === null ? voices : voices.filter((voice) => !lineup.witnesses.includes(voice)))
 
 export const nameOf = (survey: Survey, id: string): string => survey.byId.get(id)?.name ?? id
 
 const isAnswering = (observation: NodeObservation, nowMs: number, staleAfterMs: number): boolean =>
   observation.reachability === 'ok' && nowMs - observation.atMs <= staleAfterMs
+
+type Configuration = Pick<Lineup, 'route' | 'fence'> & { readonly members: readonly MemberClaim[] }
+
+/** A configuration is decided before any member hears of it, so the newest counts, whoever tells it. */
+function newestConfiguration({ moment, nowMs, thresholds }: Pick<Survey, 'moment' | 'nowMs' | 'thresholds'>): Configuration | null {
+  let newest: Configuration | null = null
+  for (const observation of moment.observations) {
+    const group = isAnswering(observation, nowMs, thresholds.staleAfterMs) ? mainGroup(observation) : null
+    if (group?.route === undefined || isUnknown(group.fence) || (newest !== null && newest.fence.value >= group.fence.value)) continue
+    const members = knownOr(group.members, []).filter(({ voter, witness }) => voter && witness !== true)
+    if (members.length > 0) newest = { route: group.route, fence: group.fence, members }
+  }
+  return newest
+}
+
+function lineupOf({ route, fence, members }: Configuration, { expected }: ClusterMoment, byId: Survey['byId']): Lineup {
+  const others = [...byId.values()].filter((voice) => voice.expected && !voice.voter)
+  const witnesses = others.filter(({ id, observation }) => (observation !== null && onlyVotes(observation)) || expected.some((each) => each.id === id && each.witness === true))
+  return { route, fence, members: members.flatMap(({ id }) => byId.get(id) ?? []), witnesses, outside: others.filter((voice) => !witnesses.includes(voice)) }
+}
+
+/** The member that sends entries to `voice`; undefined for the first. A member that joins is the last receiver. */
+export function senderOf({ route, members }: Lineup, voice: Voice): Voice | undefined {
+  const at = members.includes(voice) ? members.indexOf(voice) : members.length
+  return at === 0 ? undefined : members[route === 'star' ? 0 : at - 1]
+}
 
 /** Membership by the word of the leading member in the highest fence, else of the member in the highest fence. */
 export function authoritativeMembers({ moment, nowMs, thresholds, rosterOf }: Pick<Survey, 'moment' | 'nowMs' | 'thresholds' | 'rosterOf'>): readonly MemberClaim[] | null {
@@ -155,7 +206,8 @@ function voicesOf(moment: ClusterMoment, nowMs: number, staleAfterMs: number, cl
     const stale = ageMs === null || ageMs > staleAfterMs
     const answering = !stale && observation?.reachability === 'ok'
     const name = identity.name === '' ? (observation?.name ?? id) : identity.name
-    voices.push({ id, ...identity, name, observation, ageMs, stale, answering, group: answering && observation !== null ? mainGroup(observation) : null })
+    const voter = identity.voter && (observation === null || !onlyVotes(observation))
+    voices.push({ id, ...identity, voter, name, observation, ageMs, stale, answering, group: answering && observation !== null ? mainGroup(observation) : null })
   }
   return voices
 }
@@ -172,10 +224,21 @@ function isDenied(leader: Voice | undefined, leaderId: string, fence: Measured<F
   return !isUnknown(leader.group.fence) && !isUnknown(fence) && fenceText(leader.group.fence) !== fenceText(fence)
 }
 
+/** Without a leader, the members count that reach each other: the largest side of a partition, or all sides if one member is enough. */
+function leaderlessReign(voters: readonly Voice[], needed: number, partition: Partition | null): Reign {
+  const able = voters.flatMap(({ id, group }) => (group === null || group.refill !== undefined ? [] : [id]))
+  const sides = needed > 1 && partition?.isCertain === true ? able.map((id) => able.filter((other) => !areApart(partition, id, other))) : [able]
+  return { leaderId: null, fence: unknown('not-supported'), agreeing: new Set(sides.sort((one, other) => other.length - one.length)[0]), denied: false }
+}
+
+/** Members adopt a configuration one after the other. As long as they name the same first member and their sender hears them, writes go on. */
+function reignAlong(lineup: Lineup, voters: readonly Voice[], silentAfterMs: number): Reign {
+  const leaderId = lineup.members[0]?.id ?? null
+  const isMissed = (voice: Voice): boolean => senderOf(lineup, voice)?.group?.peers.some(({ id, lag }) => id === voice.id && knownOr(lag.silentForMs, 0) > silentAfterMs) === true
+  return { leaderId, fence: lineup.fence, agreeing: new Set(voters.filter((voice) => voice.group?.leaderId === leaderId && !isMissed(voice)).map(({ id }) => id)), denied: false }
+}
+
 function reignOf(voters: readonly Voice[], byId: ReadonlyMap<string, Voice>, rule: QuorumRule): Reign | null {
-  if (typeof rule === 'object') {
-    return { leaderId: null, fence: unknown('not-supported'), agreeing: new Set(voters.flatMap(({ id, group }) => (group === null ? [] : [id]))), denied: false }
-  }
   const groups = new Map<string, { leaderId: string; fence: Measured<Fence>; agreeing: Set<string> }>()
   for (const { id, group } of voters) {
     if (group === null || isUnknown(group.leaderId) || group.leaderId === null) continue
@@ -218,7 +281,8 @@ export function spareAmong(electorates: readonly Electorate[], ids: ReadonlySet<
 
 export function surveyOf(moment: ClusterMoment, nowMs: number, thresholds: Thresholds, lost: Survey['lost'] = new Map()): Survey {
   const asked = { moment, nowMs, thresholds, rosterOf: rosterFinder(), rosterTexts: new Map<Roster, string>() }
-  const voices = voicesOf(moment, nowMs, thresholds.staleAfterMs, authoritativeMembers(asked))
+  const configuration = newestConfiguration(asked)
+  const voices = voicesOf(moment, nowMs, thresholds.staleAfterMs, configuration?.members ?? authoritativeMembers(asked))
   const byId = new Map(voices.map((voice) => [voice.id, voice]))
   const voters = voices.filter((voice) => voice.voter)
   const rule = voices.find(({ group }) => group?.rule !== undefined)?.group?.rule ?? 'majority'
@@ -228,8 +292,13 @@ export function surveyOf(moment: ClusterMoment, nowMs: number, thresholds: Thres
   const partition = partitionOf(voices.flatMap(({ answering, observation }) => (answering && observation !== null ? [observation] : [])), thresholds.staleAfterMs)
   const isCutOff = ({ id, group }: Voice): boolean => rule !== 'byzantine' && partition?.isCertain === true && typeof group?.leaderId === 'string' && areApart(partition, id, group.leaderId)
   // A voter that is cut off from its leader, or has committed more than its leader holds, cannot follow it, whatever it says.
-  const reign = reignOf(voters.filter((voice) => !mute.has(voice.id) && !isCutOff(voice) && typeof lost.get(voice.id)?.leaderId !== 'string'), byId, rule)
+  const able = voters.filter((voice) => !mute.has(voice.id) && !isCutOff(voice) && typeof lost.get(voice.id)?.leaderId !== 'string')
+  const lineup = configuration && lineupOf(configuration, moment, byId)
+  const reign = lineup !== null ? reignAlong(lineup, able, thresholds.staleAfterMs) : typeof rule === 'object' ? leaderlessReign(able, needed, partition) : reignOf(able, byId, rule)
   const isLed = reign !== null && !reign.denied && (rule !== 'primary' || reign.agreeing.has(reign.leaderId ?? ''))
   const quorum = isLed && spareAmong(electorates, reign.agreeing) >= 0
-  return { ...asked, voices, byId, voters, rule, needed, electorates, mute, lost, partition, reign, quorum }
+  const deciding = configurationPart(moment)
+  const deciders = deciding && surveyOf(deciding, nowMs, thresholds)
+  const counted = lineup === null ? voters : voices.filter(({ voter, expected }) => voter || expected)
+  return { ...asked, voices, byId, voters, counted, lineup, deciders, rule, needed, electorates, mute, lost, partition, reign, quorum }
 }

@@ -1,6 +1,7 @@
 /** The epoch timeline: per member, stretches of one role in one epoch; and the moments at which reigns began and ended. */
 import type { ClusterMoment, Fence, GroupObservation, Measured, NodeObservation, Reachability, Role } from '../observation'
 import { isDown, isUnknown, unknown } from '../observation'
+import { onlyVotes } from './groups'
 import { compareFences, fenceText, leads, mainGroup } from './survey'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import type { EpochTimeline, TimelineMark, TimelineSpan } from './types'
@@ -44,7 +45,7 @@ class Timeline implements TimelineBuilder {
   add(observation: NodeObservation): void {
     const { nodeId, reachability, atMs } = observation
     const group = reachability === 'ok' ? mainGroup(observation) : null
-    const role = group?.role ?? unknown('unreachable')
+    const role = group?.role ?? (onlyVotes(observation) ? 'witness' : unknown('unreachable'))
     const fence = group?.fence ?? unknown('unreachable')
     const open = this.open.get(nodeId)
     if (open !== undefined && atMs < open.heardMs) return
@@ -79,7 +80,7 @@ class Timeline implements TimelineBuilder {
   /** A reign begins when its leader is first named by anyone, and ends when its leader no longer says that it leads. */
   private markReign({ nodeId, atMs, reachability }: NodeObservation, group: GroupObservation | null): void {
     if (this.reign?.leaderId === nodeId && this.leading) {
-      const stillLeads = group !== null && leads(group) && sameFence(group.fence, this.reign.fence)
+      const stillLeads = group !== null && leads(group) && (group.route !== undefined || sameFence(group.fence, this.reign.fence))
       // Not answering in time, or through a broken tunnel, ends nothing: the others will tell.
       const ended = reachability === 'ok' ? !stillLeads : isDown(reachability)
       if (ended) {
@@ -90,6 +91,8 @@ class Timeline implements TimelineBuilder {
     if (group === null || isUnknown(group.fence) || typeof group.leaderId !== 'string') return
     const order = this.reign === null ? 1 : compareFences(group.fence, this.reign.fence)
     if (order === null || order < 0 || (order === 0 && this.reign?.leaderId === group.leaderId)) return
+    // Along a route, a reign goes on through all configurations with the same first member.
+    if (group.route !== undefined && this.leading && this.reign?.leaderId === group.leaderId) return void (this.reign.fence = group.fence)
     if (this.reign !== null && this.leading && order > 0) this.marks.push({ atMs, kind: 'leader-lost', nodeId: this.reign.leaderId, fence: this.reign.fence })
     this.reign = { leaderId: group.leaderId, fence: group.fence }
     this.leading = true

@@ -1,27 +1,38 @@
 import type { LinkObservation, Measured } from '../observation'
 import { isUnknown, unknown } from '../observation'
+import { onlyVotes } from './groups'
 import { leadingVoice } from './lag-readings'
-import { compareFences, leads, type Survey, type Voice } from './survey'
+import { compareFences, leads, senderOf, type Lineup, type Survey, type Voice } from './survey'
 import type { ClusterDerivation, TopologyLink, TopologyNode } from './types'
 
 function nodeOf(voice: Voice): TopologyNode {
   const why = unknown(voice.observation === null ? 'not-measured' : 'unreachable')
   const { id, name, endpoint, voter, half, expected, stale, group, domain } = voice
-  const node = {
+  const node: TopologyNode = {
     id, name, endpoint, voter, expected, stale, heardAtMs: voice.observation?.atMs ?? null,
-    role: group?.role ?? why,
+    role: group?.role ?? (voice.answering && voice.observation !== null && onlyVotes(voice.observation) ? 'witness' : why),
     reachability: voice.observation?.reachability ?? ('unknown' as const),
     fence: group?.fence ?? why,
   }
   return { ...node, ...(domain === undefined ? {} : { domain }), ...(half === undefined ? {} : { half }), ...(group?.refill === undefined ? {} : { isRefilling: true as const }) }
 }
 
-function nodesOf({ voices }: Survey): TopologyNode[] {
+function placeOf(lineup: Lineup, voice: Voice): Pick<TopologyNode, 'place' | 'fedBy'> {
+  const { route, members, outside } = lineup
+  const sender = senderOf(lineup, voice)
+  if (sender === undefined) return { place: members.length === 1 ? 'alone' : route === 'line' ? 'head' : 'primary' }
+  if (voice.voter) return { place: route === 'star' ? 'backup' : voice === members.at(-1) ? 'tail' : 'middle', fedBy: sender.id }
+  if (!outside.includes(voice)) return {}
+  return voice.answering && sender.group?.peers.some(({ id }) => id === voice.id) === true ? { place: 'joining', fedBy: sender.id } : { place: 'left-out' }
+}
+
+export function nodesOf({ voices, lineup, deciders }: Survey): TopologyNode[] {
   const reignOf = ({ group }: Voice) => (group !== null && leads(group) && !isUnknown(group.fence) ? group.fence : null)
   const reigns = voices.flatMap((voice) => reignOf(voice) ?? [])
   return voices.map((voice) => {
     const own = reignOf(voice)
-    return own !== null && reigns.some((other) => compareFences(own, other) === -1) ? { ...nodeOf(voice), isDeposed: true } : nodeOf(voice)
+    const node = lineup === null ? nodeOf(voice) : { ...nodeOf(voice), ...placeOf(lineup, voice), voter: voice.voter || deciders?.byId.get(voice.id)?.voter === true }
+    return own !== null && reigns.some((other) => compareFences(own, other) === -1) ? { ...node, isDeposed: true } : node
   })
 }
 

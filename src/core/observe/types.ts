@@ -1,5 +1,5 @@
 /** What the pure derivations make of a ClusterMoment. Screens, alerts and the command line show these and derive nothing else. */
-import type { Claim, Fence, Lag, Measured, Position, Reachability, Role } from '../observation'
+import type { Claim, Fence, Lag, Measured, Position, Reachability, Role, Route, StoreObservation } from '../observation'
 import type { MetricName } from './metrics'
 
 /**
@@ -40,6 +40,9 @@ export interface QuorumMargin {
   readonly critical: readonly string[]
 }
 
+/** What a member is in a group with a route. `alone`: the only member of the configuration. */
+export type Place = 'head' | 'middle' | 'tail' | 'primary' | 'backup' | 'alone' | 'joining' | 'left-out'
+
 export interface TopologyNode {
   readonly id: string
   readonly name: string
@@ -59,6 +62,9 @@ export interface TopologyNode {
   readonly half?: 'outgoing' | 'incoming'
   /** It lost its log and gets it from the others: it does not vote yet. */
   readonly isRefilling?: true
+  readonly place?: Place
+  /** The member that sends it entries along the route. */
+  readonly fedBy?: string
 }
 
 /** Directed. Two of them between two nodes may differ: a one-way fault is drawn as a half-line. */
@@ -176,6 +182,40 @@ export interface Thresholds {
   readonly clockOffsetMs: number
 }
 
+/** Who belongs to a group with a route, and who decides that. */
+export interface ConfigurationDerivation {
+  readonly route: Route
+  /** In their order: the first takes writes. */
+  readonly members: readonly string[]
+  /** Left out, or still joining. */
+  readonly outside: readonly string[]
+  readonly witnesses: readonly string[]
+  /** Which of the two margins is the smaller, and so the cluster's. */
+  readonly limitedBy: 'members' | 'configuration-group'
+  /** How many members the cluster can lose while all take part. */
+  readonly canLoseAsBuilt: number
+  /** The configuration group; null if no member tells of it. */
+  readonly group: { readonly leaderId: string | null; readonly margin: QuorumMargin; readonly nodes: readonly TopologyNode[]; readonly matrix: DisagreementMatrix } | null
+}
+
+/** How many updates that were written at `from` have not reached `to`, by the word of `from`. */
+export interface PairLag extends Omit<Lag, 'basis'> {
+  readonly from: string
+  readonly to: string
+}
+
+/** A group without a leader. */
+export interface StoreDerivation {
+  readonly read: number
+  readonly write: number
+  readonly pairs: readonly PairLag[]
+  readonly onOneDisk: readonly ({ readonly nodeId: string } & StoreObservation['onlyHere'])[]
+  /** Keys with siblings, at the member that has most. */
+  readonly conflicts: number
+  /** Members that are not heard, and for which others keep updates: at most `updates` each. Null if nobody holds up forgetting. */
+  readonly heldUp: { readonly by: readonly string[]; readonly updates: number } | null
+}
+
 /** What is derived for each replication group. */
 export interface GroupDerivation {
   readonly groupId: string
@@ -187,7 +227,10 @@ export interface GroupDerivation {
   readonly matrix: DisagreementMatrix
   readonly disagreements: readonly Disagreement[]
   readonly positions: readonly LogPositions[]
+  /** Along a route: behind its sender. Without a leader: behind the member that it lacks most of. */
   readonly lag: readonly FollowerLag[]
+  readonly configuration?: ConfigurationDerivation
+  readonly store?: StoreDerivation
 }
 
 /** Of several groups the worst one gives the leader, the margin and everything else that is a group's own; the sentence speaks for all of them. */

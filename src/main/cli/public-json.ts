@@ -1,7 +1,7 @@
 /** The documented JSON of `observe` (docs/json.md). A change that breaks a reader raises JSON_VERSION. */
 import { toPublicJson } from '../../core/base'
 import { isUnknown, type Claim, type ClusterMoment, type Fence, type GroupObservation, type Measured, type NodeObservation } from '../../core/observation'
-import { say, type ClusterDerivation, type GroupDerivation, type HealthIssue } from '../../core/observe'
+import { say, type ClusterDerivation, type ConfigurationDerivation, type GroupDerivation, type HealthIssue, type QuorumMargin, type StoreDerivation } from '../../core/observe'
 
 export const JSON_VERSION = 1
 
@@ -20,14 +20,15 @@ const measured = <Value, Shown>(value: Measured<Value>, show: (value: Value) => 
 const publicFence = ({ kind, value, label }: Fence) => ({ kind, value, ...(label === undefined ? {} : { label }) })
 
 function publicGroup(group: GroupObservation) {
-  const { groupId, role, leaderId, fence, members, log, peers, refill } = group
+  const { groupId, role, leaderId, fence, members, log, peers, refill, rule = 'majority', route, purpose, store } = group
   return {
-    id: groupId, role, leaderId,
+    id: groupId, rule, role, leaderId,
     fence: measured(fence, publicFence),
     members: measured(members, (list) => list.map(({ id, name, address, voter, witness, half }) => ({ id, name, address, voter, ...(witness === true ? { witness } : {}), ...(half === undefined ? {} : { half }) }))),
     log: { firstAvailable: log.firstAvailable, last: log.last, persisted: log.persisted, committed: log.committed, applied: log.applied },
     peers: peers.map(({ id, stage, position, lag, flow }) => ({ id, stage, position, lag, flow })),
     ...(refill === undefined ? {} : { refill }),
+    ...(route && { route }), ...(purpose && { purpose }), ...(store && { store }),
   }
 }
 
@@ -53,16 +54,21 @@ function publicIssue(issue: HealthIssue) {
   }
 }
 
-function publicWords({ state, sentence, leader, fence, margin, disagreements, lag }: Omit<GroupDerivation, 'state' | 'groupId'> & Pick<ClusterDerivation, 'state'>) {
+const publicMargin = ({ voters, answering, agreeing, faulty, needed, canLose, critical }: QuorumMargin) => ({ voters, answering, agreeing, faulty, needed, canLose, critical })
+
+const publicConfiguration = ({ route, members, outside, witnesses, limitedBy, group }: ConfigurationDerivation) =>
+  ({ route, members, outside, witnesses, limitedBy, group: group && { leaderId: group.leaderId, members: group.nodes.map(({ id }) => id), quorumMargin: publicMargin(group.margin) } })
+
+const publicStore = ({ read, write, pairs, onOneDisk, conflicts, heldUp }: StoreDerivation) => ({ read, write, pairs, onOneDisk, conflicts, heldUp })
+
+function publicWords({ state, sentence, leader, fence, margin, disagreements, lag, configuration, store }: Omit<GroupDerivation, 'state' | 'groupId'> & Pick<ClusterDerivation, 'state'>) {
   return {
     state,
     sentence: say(sentence),
     leaderId: claimed(leader),
     fence: measured(claimed(fence), publicFence),
-    quorumMargin: {
-      voters: margin.voters, answering: margin.answering, agreeing: margin.agreeing, faulty: margin.faulty, needed: margin.needed, canLose: margin.canLose,
-      critical: margin.critical,
-    },
+    quorumMargin: publicMargin(margin),
+    ...(configuration && { configuration: publicConfiguration(configuration) }), ...(store && { store: publicStore(store) }),
     disagreements: disagreements.map(({ about, views }) => ({ about, views: views.map(({ value, nodeIds }) => ({ value, nodeIds })) })),
     lag: lag.map(({ nodeId, by, stage, entries, bytes, seconds, silentForMs }) => ({ nodeId, by, stage, entries, bytes, seconds, silentForMs })),
   }

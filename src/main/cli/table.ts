@@ -1,6 +1,6 @@
 /** One round of observations for a person at a terminal. */
 import { isUnknown, type ClusterMoment, type Measured, type NodeObservation, type Position } from '../../core/observation'
-import { say, type ClusterDerivation } from '../../core/observe'
+import { DEFAULT_THRESHOLDS, durationInWords, say, type ClusterDerivation, type ConfigurationDerivation, type PairLag, type StoreDerivation, type TopologyNode } from '../../core/observe'
 import { printable } from './outcome'
 import type { ClusterIdentity } from './public-json'
 
@@ -26,14 +26,36 @@ export function columns(rows: readonly (readonly string[])[]): string {
 
 const HEADINGS = ['NODE', 'ENDPOINT', 'ANSWER', 'RTT', 'ROLE', 'LEADER', 'EPOCH', 'COMMITTED', 'APPLIED', 'STORAGE', 'VERSION']
 
-function rowOf(observation: NodeObservation, nameOf: (id: string) => string): readonly string[] {
+function rowOf(observation: NodeObservation, node: TopologyNode | undefined, nameOf: (id: string) => string): readonly string[] {
   const group = observation.groups[0]
   const { reachability, rttMs, name, source, storage, version } = observation
   if (reachability !== 'ok' || group === undefined) return [name, source.endpoint, reachability, ...HEADINGS.slice(3).map(() => UNKNOWN)]
-  return [
-    name, source.endpoint, reachability, show(rttMs, (ms) => `${ms.toFixed(1)} ms`), group.refill === undefined ? show(group.role, (role) => role) : 'refilling',
+  const role = group.refill !== undefined ? 'refilling' : node?.role === 'witness' ? node.role : (node?.place ?? show(group.role, String))
+  const ofLog = [
     show(group.leaderId, (id) => (id === null ? 'none' : nameOf(id))), show(group.fence, ({ kind, value, label }) => `${say({ key: `fence.${kind}`, parameters: {} })} ${label ?? value.toString()}`),
-    position(group.log.committed), position(group.log.applied), size(storage.usedBytes), show(version, (text) => text),
+    position(group.log.committed), position(group.log.applied),
+  ]
+  const hasLog = group.store === undefined && group.purpose === undefined
+  return [name, source.endpoint, reachability, show(rttMs, (ms) => `${ms.toFixed(1)} ms`), role, ...ofLog.map((cell) => (hasLog ? cell : '-')), size(storage.usedBytes), show(version, String)]
+}
+
+function configurationLines({ route, members, outside, group }: ConfigurationDerivation, nameOf: (id: string) => string): string[] {
+  const [first, ...others] = members.map(nameOf)
+  return [
+    `  ${[first, others.join(route === 'line' ? ' -> ' : ', ')].filter(Boolean).join(' -> ')}`,
+    ...(outside.length > 0 ? [`  left out: ${outside.map(nameOf).join(', ')}`] : []),
+    ...(group === null ? [] : [`  decided by ${group.margin.needed} of ${group.nodes.map(({ name }) => name).join(', ')}; ${group.leaderId === null ? 'nobody' : nameOf(group.leaderId)} leads that group`]),
+  ]
+}
+
+function storeLines({ pairs, onOneDisk, heldUp }: StoreDerivation, nameOf: (id: string) => string): string[] {
+  const lacking = ({ entries, silentForMs }: PairLag): string =>
+    (!isUnknown(silentForMs) && silentForMs > DEFAULT_THRESHOLDS.staleAfterMs ? `not heard for ${durationInWords(silentForMs)}` : show(entries, String))
+  const ids = onOneDisk.map(({ nodeId }) => nodeId)
+  const rows = onOneDisk.map(({ nodeId, updates }) => ['', nameOf(nodeId), ...ids.map((id) => pairs.filter(({ from, to }) => from === nodeId && to === id).map(lacking)[0] ?? '-'), show(updates, String)])
+  return [
+    columns([['', 'WRITTEN AT', ...ids.map((id) => `${nameOf(id)} LACKS`), 'ON ONE DISK ONLY'], ...rows]),
+    ...(heldUp === null ? [] : [`  Updates that cannot be forgotten without a word of ${heldUp.by.map(nameOf).join(', ')}: ${heldUp.updates}`]),
   ]
 }
 
@@ -53,10 +75,12 @@ export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment
   const lines = [`${cluster.name} (${cluster.engine})`, say(derivation.sentence), '']
   if (derivation.groups.length > 0) lines.push('Groups', ...derivation.groups.map(({ groupId, sentence }) => `  ${groupId}: ${say(sentence)}`), '')
   const byName = [...moment.observations].sort((a, b) => (a.name < b.name ? -1 : 1))
-  lines.push(columns([HEADINGS, ...byName.map((each) => rowOf(each, nameOf))]))
+  lines.push(columns([HEADINGS, ...byName.map((each) => rowOf(each, derivation.topology.nodes.find(({ id }) => id === each.nodeId), nameOf))]))
   const silent = byName.filter((each) => each.reason !== undefined)
   if (silent.length > 0) lines.push('', ...silent.map((each) => `  ${each.name}: ${each.reason ?? ''}`))
-  if (derivation.lag.length > 0) lines.push('', 'Replication', ...lagLines(derivation, nameOf, new Set(moment.observations.flatMap((each) => (each.reachability === 'ok' ? [each.nodeId] : [])))))
+  if (derivation.configuration) lines.push('', 'Who belongs', ...configurationLines(derivation.configuration, nameOf))
+  if (derivation.store) lines.push('', 'Replication', ...storeLines(derivation.store, nameOf))
+  else if (derivation.lag.length > 0) lines.push('', 'Replication', ...lagLines(derivation, nameOf, new Set(moment.observations.flatMap((each) => (each.reachability === 'ok' ? [each.nodeId] : [])))))
   const alarms = moment.observations.flatMap((each) => each.alarms.map((alarm) => `  ${each.name}: ${alarm.code}: ${alarm.text}`))
   if (alarms.length > 0) lines.push('', 'Alarms', ...alarms)
   if (derivation.disagreements.length > 0) {

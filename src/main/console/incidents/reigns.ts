@@ -4,8 +4,10 @@ import { words } from './case'
 import { INCIDENT_LIMITS } from './limits'
 import { nameIn, type Scene, type Sign } from './signs'
 
+/** A time in which writes go on. */
 interface Reign {
-  readonly leaderId: string
+  /** Null if the cluster needs no leader. */
+  readonly leaderId: string | null
   readonly fenceKey: string
   readonly fence: string
 }
@@ -23,18 +25,21 @@ export interface Vacancy {
   isPlanned: boolean
 }
 
-function reignIn({ derivation: { leader, fence } }: Scene): Reign | null {
+function reignIn({ derivation: { leader, fence, store, margin } }: Scene): Reign | null {
+  if (store !== undefined && (margin.canLose ?? -1) >= 0) return { leaderId: null, fenceKey: 'fence.unknown', fence: '' }
   if (!('value' in leader) || leader.value === null) return null
   return 'value' in fence ? { leaderId: leader.value, fenceKey: `fence.${fence.value.kind}`, fence: fence.value.label ?? String(fence.value.value) } : { leaderId: leader.value, fenceKey: 'fence.unknown', fence: '' }
 }
 
-function lastHeard({ moment, derivation: { atMs } }: Scene, nodeId: string | undefined): number {
+function lastHeard({ moment, derivation: { atMs } }: Scene, nodeId: string | null | undefined): number {
   const heard = moment.observations.flatMap((said) => said.links.flatMap(({ peerId, silentForMs }) => (peerId === nodeId && typeof silentForMs === 'number' ? [said.atMs - silentForMs] : [])))
   const agoMs = atMs - Math.max(...heard)
   return agoMs > INCIDENT_LIMITS.missedAfterMs && agoMs < INCIDENT_LIMITS.aftermathMs ? atMs - agoMs : atMs
 }
 
-const isSame = (one: Reign | null, other: Reign): boolean => one?.leaderId === other.leaderId && one.fence === other.fence
+/** Such a reign lasts through configurations: members come and go, and writes wait for them, while the first stays. */
+const isAppointed = ({ fenceKey }: Reign): boolean => fenceKey === 'fence.configuration'
+const isSame = (one: Reign | null, other: Reign): boolean => one?.leaderId === other.leaderId && (one.fence === other.fence || isAppointed(other))
 
 export class Reigns {
   vacancy: Vacancy | null = null
@@ -61,6 +66,9 @@ export class Reigns {
     const common = { key: `vacancy:${sinceMs}`, family: 'effect', sinceMs, isPresent: true } as const
     if (from === null) return { ...common, cause: 'no-leader', nodeIds: [], isSure: false, sentence: words('incident.found-leaderless'), likelyCause: 'cause.election-not-won', advice: 'advice.check-links' }
     vacancy.isPlanned ||= isPlanned || (filled !== null && filled.by.leaderId !== from.leaderId && filled.by.leaderId === scene.lab?.options.prefer?.[0])
+    if (from.leaderId === null || (isAppointed(from) && (filled === null || isSame(from, filled.by)))) {
+      return { ...common, cause: 'quorum-lost', nodeIds: [], isSure: false, sentence: words('incident.outage'), likelyCause: 'cause.several-down', advice: 'advice.restore-members' }
+    }
     return {
       ...common, cause: 'stepped-down', nodeIds: isShortOfVoters(scene) ? [] : [from.leaderId],
       isSure: !vacancy.isPlanned && atMs - sinceMs >= INCIDENT_LIMITS.causeWaitMs && (filled === null || !isSame(from, filled.by)),
@@ -73,6 +81,7 @@ const isShortOfVoters = ({ derivation: { margin } }: Scene): boolean => margin.a
 
 /** `afterMs` is 0 if the console saw no time without a leader. */
 export function outcomeOf(scene: Scene, from: Reign | null, by: Reign, afterMs: number): Sentence {
+  if (by.leaderId === null || (isAppointed(by) && isSame(from, by))) return words('incident.went-on', { afterMs })
   const parameters = { leader: nameIn(scene, by.leaderId), fenceKey: by.fenceKey, fence: by.fence, afterMs }
   const how = by.leaderId === from?.leaderId ? 'led-again' : 'took-over'
   return words(from !== null && afterMs > 0 ? `incident.${how}.after` : `incident.${how}`, parameters)

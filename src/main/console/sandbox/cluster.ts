@@ -112,7 +112,7 @@ export class Cluster {
   }
 
   expected(): readonly ExpectedMember[] {
-    return this.remembered.nodes.map((each) => ({ id: each.nodeId, name: each.nodeId, endpoint: `${this.options.hostOf(each).address}:${each.port}`, voter: each.member !== 'learner', ...(each.host && { host: each.host.name }) }))
+    return this.remembered.nodes.map((each) => ({ id: each.nodeId, name: each.nodeId, endpoint: `${this.options.hostOf(each).address}:${each.port}`, voter: each.member !== 'learner', ...(each.member === 'witness' && { witness: true }), ...(each.host && { host: each.host.name }) }))
   }
 
   moment(): ClusterMoment {
