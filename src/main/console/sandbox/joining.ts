@@ -79,9 +79,14 @@ export function memberAddress(cluster: Cluster, nodeId: string): string {
 
 export async function removeMember(cluster: Cluster, nodeId: string): Promise<Changed> {
   if (cluster.file.nodes.length === 1) return fail('group-refused', 'The only node cannot be removed.', 'Delete the cluster instead.')
-  const removed = await cluster.control({ kind: 'change-members', mode: 'auto', changes: [{ kind: 'remove', id: nodeId }] })
-  // What the group does not know any more has gone before, unheard: only what is left of it here goes now.
-  if (!removed.ok && removed.error.code !== 'no-such-member') return removed
+  const ask = async (): Promise<Result<null, ControlCode>> => {
+    const asked = await cluster.control({ kind: 'change-members', mode: 'auto', changes: [{ kind: 'remove', id: nodeId }] })
+    // What the group does not know any more has gone before, unheard: only what is left of it here goes now.
+    return !asked.ok && asked.error.code === 'no-such-member' ? ok(null) : asked
+  }
+  const removed = await ask()
+  // Where an election came in between, the next leader knows how it ended.
+  if (!removed.ok && (removed.error.code !== 'unknown-outcome' || !(await ask()).ok)) return removed
   const gone = await cluster.removeNode(nodeId)
   return gone.ok ? ok({ nodeId }) : gone
 }

@@ -272,6 +272,20 @@ describe('the members of a running cluster', () => {
     expect(await sandbox.changeMembers(clusterId, { kind: 'remove', nodeId: 'n9' })).toMatchObject({ error: { code: 'not-found' } })
   })
 
+  it('shrink though the leader is deposed meanwhile: the next one is asked', async () => {
+    const clusterId = await running('raft', 3)
+    await leads('n1', THREE)
+    const outcomes: FakeAgent['outcome'][] = [{ kind: 'unknown', why: 'leadership-lost' }]
+    const leader = agentOf('n1')
+    const post = leader.post.bind(leader)
+    leader.post = (message) => {
+      if (message.kind === 'control') leader.outcome = outcomes.pop() ?? { kind: 'done' }
+      post(message)
+    }
+    expect(await sandbox.changeMembers(clusterId, { kind: 'remove', nodeId: 'n3' })).toEqual(ok({ nodeId: 'n3' }))
+    expect(heard('n1', 'control')).toHaveLength(2)
+  })
+
   it('keep a node whose fate is not known: the group may count on it', async () => {
     const clusterId = await running('raft', 3)
     await leads('n1', THREE)
