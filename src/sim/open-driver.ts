@@ -16,6 +16,7 @@ interface Around {
   readonly adapted: AdaptedProtocol
   readonly founders: readonly MemberClaim[]
   readonly trace: Trace
+  readonly nowMs: number
   send(node: SimulatedNode, to: string, bytes: Uint8Array, kind: string): void
   restored(node: SimulatedNode, index: number): void
 }
@@ -39,6 +40,7 @@ export function openDriver(
     onRestored: (index) => { cluster.restored(node, index) },
     requestFlush: () => { if (node.incarnation === incarnation) node.isFlushDue = true },
     onEvent,
+    ...(plan.workload.sessionsPerLevel !== undefined && { levels: { lineage: () => 'simulated', nowMs: () => cluster.nowMs } }),
     onStopped: () => {
       if (node.incarnation !== incarnation) return
       node.hasStopped = true

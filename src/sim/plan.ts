@@ -82,6 +82,8 @@ export interface WorkloadPlan {
   readonly expireShare?: number
   /** Share of the operations, other than those on locks, that are sent without a session. */
   readonly singleShare?: number
+  /** How many sessions ask for each consistency level, beside the clients; absent: none. */
+  readonly sessionsPerLevel?: number
   /** Sessions that the state machine has room for; beyond them the oldest used is evicted. */
   readonly sessionsMax: number
   /** A client gives up waiting and asks again, with the same sequence, after so long. */
@@ -221,7 +223,7 @@ export const FAULT_KINDS: readonly FaultKind[] = [
 
 /** What plans can aim at; profiles.ts says how. */
 export const PROFILES = [
-  'mixed', 'elections', 'snapshots', 'membership', 'disk', 'reads', 'leases', 'timeouts', 'cunning',
+  'mixed', 'elections', 'snapshots', 'membership', 'disk', 'reads', 'leases', 'levels', 'timeouts', 'cunning',
   'byzantine', 'calm', 'options', 'tentative', 'transfers', 'changes', 'moments',
 ] as const
 export type Profile = (typeof PROFILES)[number]

@@ -4,7 +4,8 @@
  */
 import type { Random } from '../core/base'
 import type { ProtocolName } from '../core/machine'
-import { cunningSettings, leaseSettings, timeoutSettings } from './draw/conditions'
+import { PROTOCOL_NAMES, PROTOCOLS } from '../core/protocols'
+import { cunningSettings, leaseSettings, levelSettings, timeoutSettings } from './draw/conditions'
 import type { SceneName } from './draw/scenes'
 import { PROFILES, type DrawnSettings, type FaultKind, type Phase, type PlanOverrides, type Profile, type Trigger } from './plan'
 
@@ -49,6 +50,8 @@ export const MIXED: Weights = {
   'clock-drift': 1, 'torn-write': 1, 'bit-rot': 1, 'misdirected-write': 0.5, 'misdirected-read': 0.5, 'fsync-error': 1, 'disk-full': 0.5, 'disk-stall': 1,
   'transfer-leadership': 1, 'change-members': 1, 'drop': 0.5,
 }
+/** Protocols whose members answer the weaker levels from their part of one log. */
+const ONE_HONEST_LOG = PROTOCOL_NAMES.filter((name) => !PROTOCOLS[name].mayLie && PROTOCOLS[name].leaderless !== true)
 const FEW = [3, 3, 5] as const
 
 const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
@@ -82,6 +85,10 @@ const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
     protocols: ['raft', 'paxos'], isNightly: true, isReading: true, nodes: FEW, settings: leaseSettings, moments: ['elected', 'committed'],
     faults: { 'partition': 10, 'crash': 4, 'transfer-leadership': 3, 'clog': 2, 'reordering': 1, 'disk-stall': 1 },
     scenes: ['cutAfterRound', 'restartAfterAnswer', 'answersComeLate', 'forgottenLeader'], sceneShare: 0.7,
+  },
+  levels: {
+    protocols: ONE_HONEST_LOG, isNightly: true, nodes: FEW, settings: levelSettings, moments: ['elected', 'committed'],
+    faults: { 'partition': 10, 'crash': 5, 'pause': 3, 'clog': 3, 'delay': 3, 'disk-stall': 2, 'power-loss': 1, 'loss': 1 }, scenes: ['forgottenLeader', 'leftBehind'],
   },
   timeouts: {
     isNightly: true, nodes: FEW, settings: timeoutSettings, moments: ['elected', 'committed'],

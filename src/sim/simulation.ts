@@ -126,7 +126,8 @@ export class Simulation {
     if (this.violation !== null && !this.#isGoingOn) return
     const judged = judge(this.#workload.history())
     this.#verdict = judged.verdict
-    if (judged.broken !== null) cluster.fail(judged.broken, null)
+    const broken = judged.broken ?? this.#workload.levels.judge()
+    if (broken !== null) cluster.fail(broken, null)
   }
 
   report(): SimulationReport {

@@ -50,6 +50,7 @@ describe('our own code', () => {
   // Conditions that no seed draws by itself.
   it.each<readonly [ProtocolName, Profile, number]>([
     ['raft', 'leases', 10], ['paxos', 'leases', 5], ['raft', 'timeouts', 10], ['paxos', 'timeouts', 10], ['pbft', 'timeouts', 3], ['pbft', 'cunning', 3],
+    ['raft', 'levels', 5], ['paxos', 'levels', 5],
   ])('%s violates nothing with %s', (protocol, profile, seeds) => {
     const outcomes = Array.from({ length: seeds }, (_, i) => runSeed(protocol, i + 1, { profile }, false))
     expect(outcomes.flatMap(({ seed, violation }) => (violation === null ? [] : [`${seed}: ${violation.invariant}: ${violation.message}`]))).toEqual([])
@@ -61,6 +62,7 @@ describe('our own code', () => {
 })
 
 const HANDFUL = [
+  'level/token-not-awaited', 'level/silence-is-age-zero',
   'raft/commit-older-term', 'raft/votes-twice', 'raft/append-acknowledged-before-durable', 'raft/commit-stops-early', 'paxos/accepts-below-promise',
   'paxos/adopts-first-reported', 'pbft/votes-by-message', 'session/reply-not-kept', 'raft/lease-from-answer', 'raft/first-of-several-configurations',
   'paxos/own-promise-not-heeded', 'pbft/released-before-stable-is-durable',

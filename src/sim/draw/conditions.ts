@@ -48,3 +48,8 @@ export function cunningSettings({ workload }: DrawnSettings, ids: readonly strin
   // A client that waits for a lock is not starved.
   return { byzantine, workload: { ...workload, mix: { ...workload.mix, lock: 0 } } }
 }
+
+/** Sessions of every consistency level, with room for all of them in the state machine. */
+export function levelSettings({ workload }: DrawnSettings, _ids: readonly string[], random: Random): PlanOverrides {
+  return { workload: { ...workload, sessionsPerLevel: one(random, 2, 3), sessionsMax: 4096 } }
+}

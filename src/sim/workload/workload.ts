@@ -6,6 +6,7 @@ import { EVENTS } from '../events'
 import type { SimulatedNode } from '../node'
 import { fingerprint } from '../trace-hash'
 import type { Ask, Meaning } from './asks'
+import { LevelSessions } from './levels'
 import { isOfFirstClient } from './session'
 
 interface Asking {
@@ -20,6 +21,7 @@ export class Workload {
   readonly #recorder = new HistoryRecorder()
   readonly #commands = new Map<number, string>()
   readonly #spoilt = new Set<string>()
+  readonly levels: LevelSessions
   isStopped = false
   repliesNeeded: number
   /** When the latest operation that has completed was asked for. */
@@ -32,14 +34,15 @@ export class Workload {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster
+    this.levels = new LevelSessions(cluster, this)
     this.#members = cluster.ids.slice(0, cluster.plan.nodes)
     this.repliesNeeded = cluster.adapter.repliesNeeded(cluster.plan.nodes)
     cluster.describeCommand = (command) => this.#commands.get(fingerprint(command)) ?? (command[0] === 1 ? 'open a session' : 'a command')
   }
 
   begin(clients: readonly Asking[]): void {
-    this.#clients = clients
-    for (const client of clients) client.begin()
+    this.#clients = [...clients, ...this.levels.sessions]
+    for (const client of this.#clients) client.begin()
   }
 
   get waiting(): number {
