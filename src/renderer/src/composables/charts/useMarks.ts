@@ -12,11 +12,11 @@ import type { TimeRange } from './range'
 const KINDS = ['leader-elected', 'member-added', 'member-removed', 'version-changed']
 const LIMITS = { eventsMax: 200, readEveryMs: 10 * 60_000 } as const
 
-export function useMarks(clusterId: string, range: Readonly<Ref<TimeRange>>) {
+export function useMarks(clusterId: string, range: Readonly<Ref<TimeRange>>, kinds = KINDS) {
   const client = useConsole()
   const incidents = useIncidents()
   const tell = useSentence()
-  const filter = { clusterId, nodeIds: [], kinds: KINDS, severities: [], text: '', fromMs: null, toMs: null }
+  const filter = { clusterId, nodeIds: [], kinds, severities: [], text: '', fromMs: null, toMs: null }
   const recorded = useRequest((signal, toMs: number) => client.call('history.events', { filter: { ...filter, toMs }, beforeId: null, limit: LIMITS.eventsMax }, { signal }))
   const heard = shallowRef<readonly RecordedEvent[]>([])
   useStream('history.tail', { filter }, (event) => { heard.value = [...heard.value, event].slice(-LIMITS.eventsMax) })

@@ -1,7 +1,7 @@
 /** From a derivation to what `ui/drawing` shows, which knows nothing of clusters: glyphs, words and weights. Pure. */
 import { fenceNumber, fenceText } from '../fence/fence'
 import { isUnknown, type Measured, type NodeObservation } from '../../../../core/observation'
-import type { ClusterDerivation, TopologyLink, TopologyNode } from '../../../../core/observe/types'
+import type { ClusterDerivation, Place, TopologyLink, TopologyNode } from '../../../../core/observe/types'
 import type { FaultInForce, NodeProcessState } from '../../../../contract/sandbox'
 import type { DrawingLink, DrawingNode, Glyph } from '../../ui/drawing/glyphs'
 
@@ -28,8 +28,9 @@ export function glyphOf(node: TopologyNode, processes: ProcessStates): Glyph {
 }
 
 /** The word for what is drawn: more than one state is drawn as down. */
-export function roleKeyOf(node: TopologyNode, glyph: Glyph): Glyph | 'damaged' | 'refilling' {
+export function roleKeyOf(node: TopologyNode, glyph: Glyph): Glyph | Place | 'damaged' | 'refilling' {
   if (glyph === 'down' && node.reachability === 'damaged') return 'damaged'
+  if (node.place !== undefined && glyph === node.role) return node.place
   return glyph === 'learner' && node.isRefilling ? 'refilling' : glyph
 }
 
@@ -37,7 +38,7 @@ export function drawingNodes(nodes: readonly TopologyNode[], processes: ProcessS
   return nodes.map((node) => {
     const glyph = glyphOf(node, processes)
     const roleText = say(`drawing.roles.${glyph === 'down' && processes.get(node.id) === 'killed' ? 'killed' : roleKeyOf(node, glyph)}`)
-    const voting = node.half !== undefined ? `${roleText} · ${say(`drawing.halves.${node.half}`)}` : node.voter ? roleText : `${roleText} · ${say('drawing.nonVoter')}`
+    const voting = node.half !== undefined ? `${roleText} · ${say(`drawing.halves.${node.half}`)}` : node.voter || node.place !== undefined ? roleText : `${roleText} · ${say('drawing.nonVoter')}`
     const epoch = isUnknown(node.fence) ? null : node.fence
     const epochText = epoch === null ? null : `${say(`drawing.epochLetter.${epoch.kind}`)}${fenceText(epoch)}`
     const shownRole = node.stale && glyph !== 'down' ? `${voting} · ${say('drawing.stale')}` : voting
@@ -45,7 +46,7 @@ export function drawingNodes(nodes: readonly TopologyNode[], processes: ProcessS
     const seen = [node.name, shownRole, epochText].filter(Boolean).join(' ')
     return {
       id: node.id, name: node.name, glyph, roleText: shownRole,
-      epochText, epoch: epoch === null ? null : fenceNumber(epoch), stale: node.stale, domain: node.domain,
+      epochText, epoch: epoch === null ? null : fenceNumber(epoch), stale: node.stale, domain: node.domain, fedBy: node.fedBy, isHead: node.place === 'head',
       description: [seen, node.stale && glyph === 'down' ? say('drawing.stale') : null, node.domain].filter(Boolean).join(', '),
     }
   })
@@ -117,7 +118,9 @@ export function drawingLinks(derivation: ClusterDerivation, faults: readonly Fau
     const rates = rateText(link, say, locale)
     const title = say('drawing.linkTitle', { from: names.get(link.from) ?? link.from, to: names.get(link.to) ?? link.to })
     const isFaulted = faulted.has(`${link.from}>${link.to}`)
+    const behind = derivation.configuration && derivation.lag.find(({ by, nodeId }) => by === link.from && nodeId === link.to)?.entries
     return {
+      ...(typeof behind === 'bigint' && { lagText: say('route.behind', { amount: formatOf(locale, {}).format(behind) }) }),
       from: link.from, to: link.to, state: link.state, weight: weightOf(link.rttMs), rttText: rtt, rateText: rates, faulted: isFaulted,
       description: [title, say(`drawing.linkState.${link.state}`), rtt, rates, isFaulted ? say('drawing.faulted') : null].filter((part) => part !== null).join(', '),
     }

@@ -11,6 +11,7 @@ import MatrixTable from '../../composables/consensus/MatrixTable.vue'
 import PositionBars from '../../composables/consensus/PositionBars.vue'
 import { electionsIn, lanesOf } from '../../composables/consensus/lanes'
 import { positionScale, type Scope } from '../../composables/consensus/positions'
+import Convergence from './Convergence.vue'
 import { useTimeline } from './useTimeline'
 
 const props = defineProps<{ clusterId: string }>()
@@ -32,6 +33,10 @@ const listOf = (ids: readonly string[]): string => new Intl.ListFormat(locale.va
 const lanes = computed(() => (recorded.timeline.value ? lanesOf(recorded.timeline.value, members.value, range.value) : []))
 const elections = computed(() => electionsIn(lanes.value))
 
+const store = computed(() => derivation.value?.store)
+const deciders = computed(() => derivation.value?.configuration?.group)
+const timelineNote = computed(() => (store.value ? t('leaderless.none') : t(derivation.value?.configuration ? 'route.changes' : 'consensus.timeline.elections', { count: elections.value }, elections.value)))
+
 const scope = ref<Scope>('tail')
 const scale = computed(() => positionScale(derivation.value?.positions ?? [], scope.value))
 const fenceKind = computed(() => (derivation.value && 'value' in derivation.value.fence ? derivation.value.fence.value.kind : undefined))
@@ -42,11 +47,11 @@ const stateText = computed(() => (derivation.value ? say(derivation.value.senten
 <template>
   <div class="page">
     <FailureNotice v-if="status === 'unavailable'" :words="failure && tellFailure(failure)" :title="t('page.momentUnavailable')" />
-    <Panel :heading="t('consensus.timeline.heading')" :note="t('consensus.timeline.elections', { count: elections }, elections)">
+    <Panel :heading="t(store ? 'leaderless.timeline' : 'consensus.timeline.heading')" :note="timelineNote">
       <template #tools>
         <ul class="key" aria-hidden="true">
-          <li><i class="lead" />{{ t('consensus.kinds.leading') }}</li><li><i class="follow" />{{ t('consensus.kinds.following') }}</li>
-          <li><i class="stand" />{{ t('consensus.kinds.candidate') }}</li><li><i class="gone" />{{ t('consensus.kinds.unreachable') }}</li>
+          <li v-if="!store"><i class="lead" />{{ t('consensus.kinds.leading') }}</li><li v-if="!store"><i class="follow" />{{ t('consensus.kinds.following') }}</li>
+          <li v-if="!store && !deciders"><i class="stand" />{{ t('consensus.kinds.candidate') }}</li><li><i class="gone" />{{ t('consensus.kinds.unreachable') }}</li>
         </ul>
         <Segmented v-model="spanMs" :label="t('page.range')" :options="SPANS_MS.map((span) => ({ value: span, text: t(`page.spans.${span / 60_000}`) }))" />
       </template>
@@ -69,7 +74,11 @@ const stateText = computed(() => (derivation.value ? say(derivation.value.senten
         </p>
       </template>
     </Panel>
-    <Panel :heading="t('consensus.positions.heading')" :note="scale ? t('consensus.positions.note', { lineage: scale.lineage }) : ''">
+    <Panel v-if="deciders" :heading="t('route.belongs.configuration-group')" :note="t('route.belongs.votes', { ...deciders.margin })" flush>
+      <MatrixTable :matrix="deciders.matrix" :now-ms="nowMs" :no-leader="NO_LEADER" fence-kind="raft-term" />
+    </Panel>
+    <Convergence v-if="store" :store="store" :members="members" :observations="moment?.observations ?? []" />
+    <Panel v-else :heading="t('consensus.positions.heading')" :note="scale ? t('consensus.positions.note', { lineage: scale.lineage }) : ''">
       <template #tools><Segmented v-model="scope" :label="t('consensus.positions.scope')" :options="[{ value: 'tail', text: t('consensus.positions.tail') }, { value: 'whole', text: t('consensus.positions.whole') }]" /></template>
       <LoadingState v-if="!moment && status === 'loading'" :rows="3" />
       <PositionBars v-else-if="scale" :scale="scale" />

@@ -9,7 +9,7 @@ import { shareOf, type TimeRange } from '../../composables/charts/range'
 import { glyphOf } from '../../composables/drawing/drawing'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 
-const props = defineProps<{ columns: readonly TopologyNode[]; events: readonly RecordedEvent[]; range: TimeRange }>()
+const props = defineProps<{ columns: readonly TopologyNode[]; events: readonly RecordedEvent[]; range: TimeRange; isLeaderless: boolean }>()
 const kept = defineModel<string | null>('kept', { required: true })
 const emit = defineEmits<{ point: [nodeId: string | null] }>()
 const { t } = useI18n()
@@ -28,10 +28,10 @@ const reigns = computed(() => props.events.filter(({ kind }) => kind === 'leader
 
 <template>
   <div class="head" role="row">
-    <div class="name" role="columnheader">{{ t('health.elected') }}</div>
+    <div class="name" role="columnheader">{{ t(isLeaderless ? 'leaderless.events' : 'health.elected') }}</div>
     <div class="band" role="cell">
       <span v-for="{ id, text, title, style } of reigns" :key="id" :title="title" :style="style">{{ text }}</span>
-      <p v-if="reigns.length === 0" class="faint">{{ t('health.noElection') }}</p>
+      <p v-if="reigns.length === 0" class="faint">{{ t(isLeaderless ? 'leaderless.none' : 'health.noElection') }}</p>
     </div>
     <div v-for="node of columns" :key="node.id" role="columnheader">
       <button

@@ -27,7 +27,8 @@ const derivation = useDerivation(() => props.clusterId)
 const percentile = ref<Percentile>('p99')
 const scope = ref<'members' | 'whole'>('members')
 const spanMs = ref<number>(SPANS_MIN[1] * 60_000)
-const rows = computed(() => recentRows(percentile.value))
+const isLeaderless = computed(() => derivation.value?.store !== undefined)
+const rows = computed(() => recentRows(percentile.value).filter(({ issue }) => !isLeaderless.value || issue !== 'leader-changes'))
 const range = useTimeRange(spanMs, props.clusterId)
 const { events, marks } = useMarks(props.clusterId, range)
 
@@ -83,7 +84,7 @@ const outlook = computed(() => {
     <EmptyState v-else-if="members.length === 0" :title="t('page.nothingHeard')" :text="t('page.nothingHeardHint')" />
     <div v-else class="sheet" role="table" :aria-label="t('health.title')" :style="{ '--members': columns.length }">
       <RowGroup v-slot="{ shown }" v-bind="shared" :rows="rows" :wanted="range" :marks="marks" @toggle="toggle">
-        <HeadRow v-model:kept="kept" :columns="columns" :events="events" :range="shown" @point="pointed = $event" />
+        <HeadRow v-model:kept="kept" :columns="columns" :events="events" :is-leaderless="isLeaderless" :range="shown" @point="pointed = $event" />
       </RowGroup>
       <RowGroup v-bind="shared" :rows="COMING_ROWS" :wanted="ahead" :marks="aheadMarks" :outlook="outlook" @toggle="toggle">
         <div class="coming" role="row">

@@ -33,9 +33,10 @@ export interface CostWords {
 }
 
 /** What nobody counted is left out. */
-export function costLine({ leaderlessMs, leaderlessSinceMs, requests }: IncidentCost, nowMs: number, { say, span, number }: CostWords): string {
-  if (leaderlessSinceMs !== null) return say('counting', { span: span(leaderlessMs + Math.max(0, nowMs - leaderlessSinceMs)) })
-  if (requests === null) return say(leaderlessMs > 0 ? 'leaderless' : 'led', { span: span(leaderlessMs) })
+export function costLine({ leaderlessMs, leaderlessSinceMs, requests, hasNoElections }: IncidentCost, nowMs: number, { say, span, number }: CostWords): string {
+  const keyOf = (key: string): string => (hasNoElections ? `unelected.${key}` : key)
+  if (leaderlessSinceMs !== null) return say(keyOf('counting'), { span: span(leaderlessMs + Math.max(0, nowMs - leaderlessSinceMs)) })
+  if (requests === null) return say(keyOf(leaderlessMs > 0 ? 'leaderless' : 'led'), { span: span(leaderlessMs) })
   const waited = say('waited', { count: number(requests.waited) }, requests.waited)
-  return say(leaderlessMs > 0 ? 'both' : 'ledBoth', { span: span(leaderlessMs), requests: requests.failed > 0 ? say('failed', { waited, count: number(requests.failed) }) : waited })
+  return say(keyOf(leaderlessMs > 0 ? 'both' : 'ledBoth'), { span: span(leaderlessMs), requests: requests.failed > 0 ? say('failed', { waited, count: number(requests.failed) }) : waited })
 }

@@ -28,8 +28,10 @@ const figures = computed(() => figuresOf(moment.value, derivation.value))
 const typeset = (value: Measured<number>, decimals = 0) => (isUnknown(value) ? value : format.value.number(value, decimals))
 const margin = computed(() => {
   if (derivation.value === null || derivation.value.margin.canLose === null) return unknown('unreachable')
-  const { canLose, voters, needed, answering } = derivation.value.margin
-  if (canLose >= 0) return t('overview.marginOf', { n: canLose, built: voters - needed })
+  const { canLose, voters, needed, answering, agreeing } = derivation.value.margin
+  const { configuration, store } = derivation.value
+  if (canLose >= 0) return t('overview.marginOf', { n: canLose, built: configuration?.canLoseAsBuilt ?? voters - needed })
+  if (configuration ?? store) return t('overview.short', { n: needed - agreeing })
   return answering < needed ? t('overview.short', { n: needed - answering }) : t('overview.noLeader')
 })
 const ofDay = computed(() => incidents.of(cluster.value.id).filter(({ sinceMs, untilMs }) => sinceMs <= props.axis.toMs && (untilMs ?? Infinity) > props.axis.toMs - 24 * HOUR_MS))

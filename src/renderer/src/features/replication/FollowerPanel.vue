@@ -11,7 +11,7 @@ import type { ChartMark, ChartSeries } from '../../composables/charts/points'
 import type { TimeRange } from '../../composables/charts/range'
 import TimeChart from '../../composables/charts/TimeChart.vue'
 import { Figure, IconButton } from '../../ui'
-import { currentOf, lagText, standingOf, type LagUnit } from './model'
+import { CEILING_MIN, currentOf, lagText, standingOf, type LagUnit } from './model'
 
 const props = defineProps<{
   name: string
@@ -79,7 +79,7 @@ async function save(kind: 'csv' | 'png'): Promise<void> {
     <div class="chart">
       <p v-if="lines.length === 0" class="none">{{ loading ? t('page.loading') : t('replication.noPoints') }}</p>
       <TimeChart
-        v-else ref="chart" :label="chartLabel" :series="lines" :from-ms="range.fromMs" :to-ms="range.toMs" :locale="locale" :moment-ms="momentMs" :ceiling-at-least="Math.max(ceiling ?? 0, unit === 'entries' ? 10 : unit === 'bytes' ? 1024 : 1)"
+        v-else ref="chart" :label="chartLabel" :series="lines" :from-ms="range.fromMs" :to-ms="range.toMs" :locale="locale" :moment-ms="momentMs" :ceiling-at-least="Math.max(ceiling ?? 0, CEILING_MIN[unit])"
         :marks="marks ?? []" :format-value="(value) => lagText(value, unit, locale)" :no-value-text="t('page.noValue')" @seek="emit('seek', $event)"
       />
     </div>

@@ -1,23 +1,24 @@
 <script setup lang="ts">
-/** How far each follower is behind, now and over time. */
+/** How writes reach the other members, now and over time: from a leader, along a route, or from each to each. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { DEFAULT_THRESHOLDS } from '../../../../core/observe'
-import { useClusterMoment, useDerivation, useFailure, useTime } from '../../composables'
-import { sharedCeiling } from '../../composables/charts/points'
+import { useClusterMoment, useDerivation, useFailure } from '../../composables'
+import { niceCeiling } from '../../composables/charts/points'
 import { provideCrosshair } from '../../composables/charts/useCrosshair'
-import { useMarks } from '../../composables/charts/useMarks'
 import { useSeries } from '../../composables/charts/useSeries'
 import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
-import { useSteady } from '../../composables/moments/useSteady'
-import { Button, EmptyState, FailureNotice, LoadingState, Segmented } from '../../ui'
-import FollowerPanel from './FollowerPanel.vue'
-import { chartedOf, CHARTS_MAX, followersOf, LAG_METRICS, linesOf, type LagUnit } from './model'
+import { FailureNotice, LoadingState, Segmented } from '../../ui'
+import FollowersView from './FollowersView.vue'
+import { CEILING_MIN, LAG_METRICS, type LagUnit, type PairCharts } from './model'
+import RouteView from './RouteView.vue'
+import StoreView from './StoreView.vue'
+
+/** Without a leader there is a line for each pair of members, and all must fit one answer. */
+const POINTS_MAX = { ofPair: 150, ofFollower: 900 } as const
 
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
 const tellFailure = useFailure()
-const time = useTime()
 const derivation = useDerivation(() => props.clusterId)
 const { status, failure: momentFailure } = useClusterMoment(() => props.clusterId)
 provideCrosshair()
@@ -25,71 +26,28 @@ provideCrosshair()
 const spanMs = ref<number>(SPANS_MIN[0] * 60_000)
 const unit = ref<LagUnit>('entries')
 const range = useTimeRange(spanMs, props.clusterId)
-const history = useSeries(props.clusterId, computed(() => [LAG_METRICS[unit.value]]), range)
-
-const members = computed(() => derivation.value?.topology.nodes ?? [])
-const names = useSteady(() => members.value.map(({ id, name }) => ({ id, name })))
-const nameOf = (id: string): string => names.value.find((node) => node.id === id)?.name ?? id
-const followers = computed(() => followersOf(members.value, derivation.value?.lag ?? [], history.series.value ?? []))
-const leaderId = computed(() => (derivation.value && 'value' in derivation.value.leader ? derivation.value.leader.value : null))
-/** One colour for the words of one member, in every panel. */
-const reporterOf = (id: string): { label: string; colour: number } => ({ label: t('replication.by', { name: nameOf(id) }), colour: Math.max(0, names.value.findIndex((node) => node.id === id)) + 1 })
-const chosen = ref<ReadonlySet<string> | null>(null)
-const charted = useSteady(() => chartedOf(followers.value.map((one) => one.id), chosen.value))
-/** Apart from the lag, so that the charts are not drawn again with each observation. */
-const linesById = computed(() => new Map(charted.value.map((id) => [id, linesOf(history.series.value ?? [], LAG_METRICS[unit.value], id, reporterOf)])))
-const panels = computed(() =>
-  followers.value.filter((one) => charted.value.includes(one.id)).map((one) => ({
-    ...one, lag: derivation.value?.lag.find((lag) => lag.nodeId === one.id) ?? null,
-    lines: linesById.value.get(one.id) ?? [],
-  })),
-)
-const ceiling = computed(() => sharedCeiling([...linesById.value.values()], range.value.fromMs, range.value.toMs))
-const { marks } = useMarks(props.clusterId, range)
-function toggle(id: string): void {
-  const next = new Set(charted.value)
-  if (!next.delete(id)) next.add(id)
-  chosen.value = next
-}
+const history = useSeries(props.clusterId, computed(() => [LAG_METRICS[unit.value]]), range, null, () => POINTS_MAX[derivation.value?.store ? 'ofPair' : 'ofFollower'])
+const charts = computed((): PairCharts => {
+  const series = history.series.value ?? []
+  const isLoading = history.series.value === null && !history.failure.value
+  return { unit: unit.value, range: range.value, series, isLoading, ceiling: niceCeiling(Math.max(CEILING_MIN[unit.value], ...series.map(({ maximum }) => Math.max(...maximum)))) }
+})
+const view = computed(() => (derivation.value?.configuration ? RouteView : derivation.value?.store ? StoreView : FollowersView))
+const units = computed(() => (['entries', 'bytes', 'seconds'] as const).map((value) => ({ value, text: t(value === 'entries' && derivation.value?.store ? 'pairs.updates' : `replication.units.${value}`) })))
 </script>
 
 <template>
   <div class="page">
-    <div class="bar" role="toolbar" :aria-label="t('replication.toolbar')">
-      <Segmented v-model="unit" :label="t('replication.unit')" :options="(['entries', 'bytes', 'seconds'] as const).map((value) => ({ value, text: t(`replication.units.${value}`) }))" />
-      <Segmented v-model="spanMs" :label="t('page.range')" :options="SPANS_MIN.map((minutes) => ({ value: minutes * 60_000, text: t(`page.spans.${minutes}`) }))" />
-      <p class="leader">{{ leaderId === null ? t('replication.noLeader') : t('replication.leader', { name: nameOf(leaderId) }) }}</p>
-    </div>
     <FailureNotice v-if="status === 'unavailable'" :words="momentFailure && tellFailure(momentFailure)" :title="t('page.momentUnavailable')" />
     <FailureNotice v-if="history.failure.value" :words="tellFailure(history.failure.value)" :title="t('replication.historyUnavailable')" />
     <LoadingState v-if="!derivation && status === 'loading'" />
-    <EmptyState v-else-if="followers.length === 0" :title="t('replication.none')" :text="t('replication.noneHint')" />
-    <template v-else>
-      <div v-if="followers.length > CHARTS_MAX" class="choose" role="group" :aria-label="t('replication.choose', { count: CHARTS_MAX })">
-        <span>{{ t('replication.choose', { count: CHARTS_MAX }) }}</span>
-        <Button
-          v-for="one of followers" :key="one.id" size="s" :variant="charted.includes(one.id) ? 'default' : 'quiet'" :aria-pressed="charted.includes(one.id)"
-          :disabled="!charted.includes(one.id) && charted.length >= CHARTS_MAX" @press="toggle(one.id)"
-        >
-{{ one.name }}
-</Button>
-      </div>
-      <div class="panels">
-        <FollowerPanel
-          v-for="panel of panels" :key="panel.id" :name="panel.name" :lag="panel.lag" :by-name="panel.lag ? nameOf(panel.lag.by) : ''" :unit="unit" :lines="panel.lines" :ceiling="ceiling" :marks="marks"
-          :loading="history.series.value === null && !history.failure.value" :range="range" :moment-ms="time.viewMs" :leads="panel.id === leaderId" :silent-after-ms="DEFAULT_THRESHOLDS.staleAfterMs" @seek="time.goTo"
-        />
-      </div>
-      <p class="faint">{{ t('replication.hint') }}</p>
-    </template>
+    <component :is="view" v-else :cluster-id="clusterId" :charts="charts">
+      <Segmented v-model="unit" :label="t('replication.unit')" :options="units" />
+      <Segmented v-model="spanMs" :label="t('page.range')" :options="SPANS_MIN.map((minutes) => ({ value: minutes * 60_000, text: t(`page.spans.${minutes}`) }))" />
+    </component>
   </div>
 </template>
 
 <style scoped>
 .page { display: flex; flex-direction: column; gap: var(--space-3); min-height: 100%; padding: var(--space-3) var(--space-4) var(--space-4); }
-.bar { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2) var(--space-3); }
-.leader { color: var(--text-2); }
-.choose { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-1); font-size: var(--text-s); color: var(--text-2); }
-.panels { display: grid; flex: 1; grid-auto-rows: 1fr; gap: var(--space-3); }
-@media (min-width: 900px) { .panels:has(> :nth-child(4)) { grid-template-columns: repeat(2, minmax(0, 1fr)); } }
 </style>

@@ -1,11 +1,27 @@
 /** From recorded series and current lag to the panels of the page. Pure. */
 import { isUnknown, type Measured } from '../../../../core/observation'
-import type { FollowerLag } from '../../../../core/observe/types'
+import { DEFAULT_THRESHOLDS, type FollowerLag } from '../../../../core/observe'
 import type { Metric, SeriesPoints } from '../../../../contract/history'
 import { peaksOf, type ChartSeries } from '../../composables/charts/points'
+import type { TimeRange } from '../../composables/charts/range'
 
 export type LagUnit = 'entries' | 'bytes' | 'seconds'
 export const LAG_METRICS: Readonly<Record<LagUnit, Metric>> = { entries: 'lag-entries', bytes: 'lag-bytes', seconds: 'lag-seconds' }
+
+/** A scale reaches at least this far, so that noise looks small. */
+export const CEILING_MIN: Readonly<Record<LagUnit, number>> = { entries: 10, bytes: 1024, seconds: 1 }
+
+/** The recorded lag of all pairs of members, for charts on one scale. */
+export interface PairCharts {
+  readonly unit: LagUnit
+  readonly range: TimeRange
+  readonly ceiling: number
+  readonly isLoading: boolean
+  readonly series: readonly SeriesPoints[]
+}
+
+/** For how long the reporter has not heard the other member; null if it hears it. */
+export const unheardMs = ({ silentForMs }: Pick<FollowerLag, 'silentForMs'>): number | null => (!isUnknown(silentForMs) && silentForMs > DEFAULT_THRESHOLDS.staleAfterMs ? silentForMs : null)
 
 /** More charts than this are not read at once and cost too much while live. */
 export const CHARTS_MAX = 6
@@ -35,7 +51,7 @@ export function standingOf(lag: FollowerLag, silentAfterMs: number): LagStanding
 /** A slope below this is noise of the sampling. */
 const TREND_STEADY_PER_SECOND = 1
 
-export function currentOf(lag: FollowerLag, unit: LagUnit): Measured<number> {
+export function currentOf(lag: Pick<FollowerLag, LagUnit>, unit: LagUnit): Measured<number> {
   const value = lag[unit]
   return isUnknown(value) ? value : Number(value)
 }

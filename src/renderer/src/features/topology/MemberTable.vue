@@ -28,7 +28,7 @@ const rows = computed(() => shown.value.map((node) => {
     <table :aria-label="t('incidents.members.label')">
       <thead>
         <tr>
-          <th scope="col">{{ t('topology.columns.name') }}</th><th scope="col">{{ t('topology.columns.role') }}</th><th scope="col" class="end">{{ t('topology.columns.epoch') }}</th>
+          <th scope="col">{{ t('topology.columns.name') }}</th><th scope="col">{{ t('topology.columns.role') }}</th><th v-if="!derivation.store" scope="col" class="end">{{ t('topology.columns.epoch') }}</th>
           <th scope="col" class="end">{{ t('incidents.members.behind') }}</th><th scope="col" class="end">{{ t('incidents.members.flush') }}</th>
         </tr>
       </thead>
@@ -36,7 +36,7 @@ const rows = computed(() => shown.value.map((node) => {
         <tr v-for="row of rows" :key="row.id" :class="{ stale: row.stale }" @click="emit('select', row.id)">
           <th scope="row"><span class="name"><svg width="16" height="16" viewBox="-27 -27 54 54" aria-hidden="true"><GlyphShape :glyph="row.glyph" /></svg>{{ row.name }}</span></th>
           <td :class="{ down: row.glyph === 'down' }">{{ row.roleText }}</td>
-          <td class="end"><Figure :value="row.epochText" /></td>
+          <td v-if="!derivation.store" class="end"><Figure :value="row.epochText" /></td>
           <td class="end"><Figure v-if="row.behind !== undefined || !['leader', 'primary'].includes(row.glyph)" :value="row.behind ?? null" /></td>
           <td class="end"><Figure :value="row.flush" :unit="t('ui.units.ms')" /></td>
         </tr>

@@ -73,11 +73,11 @@ const extras = computed(() => [
     <div v-if="actions.length" class="actions" role="toolbar" :aria-label="t('sandbox.actions.label', { name: node.name })">
       <Button v-for="action of actions" :key="action" size="s" :variant="isHarsh(action) ? 'danger' : 'default'" :busy="busy" @press="emit('act', action)">{{ t(`sandbox.actions.${action}`) }}</Button>
     </div>
-    <section v-for="group of groups" :key="group.groupId">
-      <h3>{{ groups.length > 1 ? group.groupId : t('topology.said.heading', { name: node.name }) }}</h3>
+    <section v-for="{ group, lines } of groups" :key="group.groupId">
+      <h3>{{ group.purpose ? t('route.belongs.configuration-group') : groups.length > 1 && !group.route ? group.groupId : t('topology.said.heading', { name: node.name }) }}</h3>
       <dl>
-        <template v-for="line of group.lines" :key="line.key">
-          <dt>{{ line.key === 'epoch' && !isUnknown(node.fence) ? t(`drawing.epochs.${node.fence.kind}`, { value: '' }) : t(`topology.said.${line.key}`) }}</dt>
+        <template v-for="line of lines" :key="line.key">
+          <dt>{{ line.key === 'epoch' && !isUnknown(group.fence) ? t(`drawing.epochs.${group.fence.kind}`, { value: '' }) : t(`topology.said.${line.key}`) }}</dt>
           <dd><ClaimText :claim="claimOf(line.value)" :by-name="node.name" :now-ms="viewMs" :text="typeof line.value === 'string' ? told(line.key, line.value) : '–'" /></dd>
         </template>
       </dl>

@@ -114,7 +114,7 @@ useKeys(() => t('topology.title'), () => [
           v-else ref="drawing" :label="t('topology.drawingLabel')" :nodes="nodes" :links="links" :selected-node="selectedNode"
           @select="selectNode" @clear="clear" @menu="actions.aimAtNode" @background-menu="actions.aimAtNothing"
         />
-        <Legend class="legend" :glyphs="nodes.map((node) => node.glyph)" :has-links="measured" :has-follows="follows.length > 0" />
+        <Legend class="legend" :glyphs="derivation?.configuration ? [] : nodes.map((node) => node.glyph)" :has-links="measured" :has-follows="follows.length > 0" />
       </div>
     </ContextMenu>
     <SideColumn v-if="drawerTitle === null" class="side" :cluster-id="clusterId" :observations="moment?.observations ?? []" :name-of="nameOf" @refill="actions.asking.value = { kind: 'refill', nodeId: $event }">

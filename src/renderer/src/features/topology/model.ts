@@ -1,5 +1,5 @@
 /** What the page tells of one member, and when an election is news. Pure. */
-import { isUnknown, type Measured, type NodeObservation } from '../../../../core/observation'
+import { isUnknown, type GroupObservation, type Measured, type NodeObservation } from '../../../../core/observation'
 import { fenceText } from '../../composables/fence/fence'
 import type { ClusterDerivation } from '../../../../core/observe/types'
 
@@ -28,20 +28,20 @@ export interface SaidLine {
 }
 
 /** Everything a member says about its replication groups, one line each. */
-export function saidBy(observation: NodeObservation, nameOf: (id: string) => string): readonly { readonly groupId: string; readonly lines: readonly SaidLine[] }[] {
+export function saidBy(observation: NodeObservation, nameOf: (id: string) => string): readonly { readonly group: GroupObservation; readonly lines: readonly SaidLine[] }[] {
   const told = <Value>(value: Measured<Value>, text: (known: Value) => string): Measured<string> => (isUnknown(value) ? value : text(value))
   return observation.groups.map((group) => ({
-    groupId: group.groupId,
+    group,
     lines: [
       { key: 'role', value: told(group.role, String) },
       { key: 'epoch', value: told(group.fence, fenceText) },
       { key: 'leader', value: told(group.leaderId, (id) => (id === null ? '∅' : nameOf(id))) },
-      { key: 'members', value: told(group.members, (members) => members.map((member) => member.name || member.id).sort(BY_NAME.compare).join(', ')) },
+      { key: 'members', value: told(group.members, (members) => members.map((member) => member.name || member.id).sort(group.route ? () => 0 : BY_NAME.compare).join(', ')) },
       { key: 'first', value: told(group.log.firstAvailable, (position) => String(position.value)) },
       { key: 'applied', value: told(group.log.applied, (position) => String(position.value)) },
       { key: 'committed', value: told(group.log.committed, (position) => String(position.value)) },
       { key: 'persisted', value: told(group.log.persisted, (position) => String(position.value)) },
       { key: 'last', value: told(group.log.last, (position) => String(position.value)) },
-    ],
+    ].filter(({ key }) => group.store === undefined || key === 'role' || key === 'members'),
   }))
 }

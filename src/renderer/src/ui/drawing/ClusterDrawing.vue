@@ -4,7 +4,7 @@ import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { epochColour } from '../epoch'
 import GlyphShape from './GlyphShape.vue'
 import DrawingLinks from './DrawingLinks.vue'
-import { layoutOf, nextInDirection, sidesOf, type Layout, type Point } from './layout'
+import { chainOf, layoutOf, nextInDirection, sidesOf, type Layout, type Point } from './layout'
 import DrawingMessages from './DrawingMessages.vue'
 import type { DrawingLink, DrawingMessage, DrawingNode, Pulse } from './glyphs'
 import { usePanZoom } from './panZoom'
@@ -48,12 +48,12 @@ const TEXT_SCALE_MIN = 0.85
 const root = useTemplateRef<SVGSVGElement>('root')
 const room = useRoom(root)
 const view = usePanZoom()
-/** Only who the members are, where they belong and the room decide the layout: a new leader moves nobody. */
-const layoutKey = computed(() => JSON.stringify([props.nodes.map((node) => [node.id, node.domain]), room.value]))
+/** Only who the members are, where they belong, the order of a chain and the room decide the layout: a new leader moves nobody. */
+const layoutKey = computed(() => JSON.stringify([props.nodes.map((node) => [node.id, node.domain]), chainOf(props.nodes), room.value]))
 let held: { readonly key: string; readonly layout: Layout } | undefined
 const layout = computed(() => {
   const key = layoutKey.value
-  if (held?.key !== key) held = { key, layout: layoutOf(props.nodes.map((node) => ({ id: node.id, domain: node.domain })), room.value) }
+  if (held?.key !== key) held = { key, layout: layoutOf(props.nodes, room.value) }
   return held.layout
 })
 watch(layout, () => reset(), { immediate: true })
@@ -120,7 +120,7 @@ defineExpose({ zoomBy: (factor: number) => view.zoomBy(factor, { x: room.value.w
     @wheel="view.onWheel" @pointerdown="onPointerDown" @pointermove="onPointerMove" @pointerup="onPointerUp" @click="onBackground" @contextmenu.capture="emit('backgroundMenu')"
   >
     <g :transform="view.transform.value">
-      <g v-for="region of layout.regions" :key="region.domain" class="region" :class="{ lost: isLost(region.domain) }">
+      <g v-for="region of layout.regions" :key="region.nodeIds.join()" class="region" :class="{ lost: isLost(region.domain) }">
         <!-- Twice around: a polygon of one corner is not drawn. -->
         <polygon :points="region.outline.concat(region.outline).map((point) => `${point.x},${point.y + REGION_DOWN_PX}`).join(' ')" />
         <text :x="region.label.x" :y="region.label.y + REGION_DOWN_PX" text-anchor="middle" dominant-baseline="middle">{{ region.domain }}</text>

@@ -2,7 +2,7 @@
 /** Links as directed halves: the half next to a member is what that member can send, so a one-way fault is a half-line. */
 import { computed, ref } from 'vue'
 import { halfLine, type Point } from './layout'
-import type { DrawingLink, DrawingNode, Glyph } from './glyphs'
+import { MESSAGE_SHAPE, type DrawingLink, type DrawingNode, type Glyph } from './glyphs'
 import { LINE_PX, placeTexts } from './labels'
 
 const props = defineProps<{
@@ -28,18 +28,25 @@ const idsOf = (...glyphs: Glyph[]): ReadonlySet<string> => new Set(props.nodes.f
 
 const halves = computed(() => {
   const [leaders, gone] = [idsOf('leader', 'primary'), idsOf('down', 'stopped', 'paused')]
+  const senders = new Map(props.nodes.flatMap(({ id, fedBy }) => (fedBy === undefined ? [] : [[id, fedBy]])))
+  const feeds = (from: string, to: string): boolean => (senders.size > 0 ? senders.get(to) === from : leaders.has(from))
+  // Without a leader, each round trip is told once.
+  const isEven = senders.size === 0 && idsOf('primary').size !== 1 && idsOf('primary', 'replica').size > 1
   return props.links.flatMap((link) => {
     const [from, to] = [props.points.get(link.from), props.points.get(link.to)]
     if (!from || !to) return []
     const { start, end } = halfLine(from, to, props.nodeRadius + 6, props.centre)
-    const isLed = leaders.has(link.from) || leaders.has(link.to)
+    const isLed = feeds(link.from, link.to) || feeds(link.to, link.from)
     return [{
       link, from, to, isLed, key: `${link.from}>${link.to}`, ends: { x1: start.x, y1: start.y, x2: end.x, y2: end.y },
+      isAside: senders.size > 0 && !isLed && !link.faulted,
+      // The arrow stands on the half next to the receiver.
+      arrow: senders.get(link.from) === link.to ? `translate(${start.x} ${start.y}) rotate(${(Math.atan2(from.y - to.y, from.x - to.x) * 180) / Math.PI}) scale(1.7) translate(-4 0)` : null,
       // The member is the news, not its links.
       state: gone.has(link.from) || gone.has(link.to) ? 'gone' : link.state,
       weight: isLed || link.faulted ? Math.round(link.weight) : FOLLOWERS_WEIGHT_PX,
       isSelected: props.selected?.from === link.from && props.selected.to === link.to,
-      isTold: props.lookedAt === null ? leaders.has(link.from) : link.from === props.lookedAt,
+      isTold: props.lookedAt === null ? (isEven ? link.from < link.to : feeds(link.from, link.to)) : link.from === props.lookedAt,
     }]
     // Cuts are drawn last, so that no line covers their marks.
   }).sort((one, other) => Number(one.state === 'down') - Number(other.state === 'down'))
@@ -47,7 +54,7 @@ const halves = computed(() => {
 const texts = computed(() => {
   const wanted = halves.value.flatMap(({ link, key, from, to, state, isSelected, isTold }) => {
     const rank = key === hovered.value || isSelected ? 2 : Number(isTold)
-    const lines = [props.showRtt && rank > 0 && state === 'up' ? link.rttText : null, props.showRates ? link.rateText : null].filter((text) => text !== null)
+    const lines = [state === 'up' ? (link.lagText ?? null) : null, props.showRtt && rank > 0 && state === 'up' ? link.rttText : null, props.showRates ? link.rateText : null].filter((text) => text !== null)
     return lines.length === 0 || state === 'gone' ? [] : [{ key, from, to, lines, rank, shares: props.showRates ? SHARES.half : SHARES.link }]
   })
   return placeTexts(wanted.sort((one, other) => other.rank - one.rank), [...props.points.values()], props.nodeRadius + 6, props.centre)
@@ -57,12 +64,13 @@ const texts = computed(() => {
 <template>
   <g class="links">
     <g
-      v-for="{ link, key, from, to, ends, state, weight, isLed, isSelected } of halves" :key="key" class="half" :class="[state, { led: isLed, faulted: link.faulted, selected: isSelected }]"
+      v-for="{ link, key, from, to, ends, state, weight, isLed, isAside, isSelected, arrow } of halves" :key="key" class="half" :class="[state, { led: isLed, aside: isAside, faulted: link.faulted, selected: isSelected }]"
       :data-link="key" @click.stop="emit('select', link.from, link.to)" @contextmenu="emit('menu', link.from, link.to)" @pointerenter="hovered = key" @pointerleave="hovered = null"
     >
       <title v-if="key === hovered">{{ link.description }}</title>
       <line class="reach" v-bind="ends" />
       <line class="wire" v-bind="ends" :stroke-width="weight" />
+      <path v-if="arrow" class="arrow" :d="MESSAGE_SHAPE" :transform="arrow" />
       <g v-if="state === 'down'" class="break" :transform="`translate(${(from.x + to.x) / 2} ${(from.y + to.y) / 2})`">
         <circle r="8" /><path d="M-3.5 -3.5L3.5 3.5M-3.5 3.5L3.5 -3.5" />
       </g>
@@ -77,6 +85,8 @@ const texts = computed(() => {
 .reach { stroke: transparent; stroke-width: 16; pointer-events: stroke; }
 .wire { stroke: var(--line-control); stroke-linecap: butt; pointer-events: none; }
 .led .wire { stroke: var(--text-3); }
+.arrow { fill: var(--text-3); }
+.aside .wire { stroke: var(--line-strong); }
 .gone .wire { stroke: var(--line-strong); stroke-dasharray: 2 6; stroke-width: 1; }
 .half { cursor: pointer; }
 .half:hover .wire { stroke: var(--text-1); }

@@ -14,6 +14,10 @@ export interface DrawingNode {
   readonly epoch: bigint | null
   readonly stale: boolean
   readonly domain?: string | undefined
+  /** The member that sends it entries, where these follow a route. */
+  readonly fedBy?: string | undefined
+  /** A chain begins with it. */
+  readonly isHead?: boolean
   /** Everything about it in one sentence, for screen readers. */
   readonly description: string
 }
@@ -26,6 +30,8 @@ export interface DrawingLink {
   readonly weight: number
   readonly rttText: string | null
   readonly rateText: string | null
+  /** Only along a route. */
+  readonly lagText?: string
   /** A fault of the laboratory is in force on it. */
   readonly faulted: boolean
   readonly description: string

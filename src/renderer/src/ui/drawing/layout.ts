@@ -1,4 +1,4 @@
-/** Where members stand. Pure and stable: the same members in the same room get the same places, whoever leads. */
+/** Where members stand. Pure and stable: the same members in the same room get the same places, whoever leads. Only a chain stands in its order. */
 
 export interface Point {
   readonly x: number
@@ -9,6 +9,8 @@ export interface LayoutNode {
   readonly id: string
   /** A failure domain; members of one stand together. */
   readonly domain?: string | undefined
+  readonly fedBy?: string | undefined
+  readonly isHead?: boolean
 }
 
 export interface Region {
@@ -20,7 +22,7 @@ export interface Region {
 }
 
 export interface Layout {
-  readonly kind: 'ring' | 'blocks'
+  readonly kind: 'ring' | 'chain' | 'blocks'
   /** The room the layout takes, in its own pixels. */
   readonly width: number
   readonly height: number
@@ -63,12 +65,16 @@ const MEMBER_REACH = { side: 60, above: 40, below: 64 } as const
 /** A room too small for its members is drawn as a larger one, shrunk: so much larger at most. */
 const ENLARGED_MAX = 6
 const ENLARGED_STEP = 1.12
+/** How far the middle of a chain hangs below its ends, and how far other members stand above them. */
+const CHAIN = { marginPx: 76, sagPx: 84, risePx: 170 } as const
 
 export function layoutOf(nodes: readonly LayoutNode[], room: Room, cell = 104): Layout {
-  if (nodes.length > RING_NODES_MAX) return blockLayout(nodes, room, cell)
-  let layout = ringLayout(nodes, room)
+  const isChain = nodes.some(({ isHead }) => isHead)
+  if (nodes.length > RING_NODES_MAX && !isChain) return blockLayout(nodes, room, cell)
+  const place = isChain ? chainLayout : ringLayout
+  let layout = place(nodes, room)
   for (let by = ENLARGED_STEP; isCrowded(layout) && by <= ENLARGED_MAX; by *= ENLARGED_STEP) {
-    layout = ringLayout(nodes, { width: Math.round(room.width * by), height: Math.round(room.height * by) })
+    layout = place(nodes, { width: Math.round(room.width * by), height: Math.round(room.height * by) })
   }
   return layout
 }
@@ -121,6 +127,32 @@ function ringIn(room: Room, hasDomains: boolean, directions: readonly Point[]): 
   const ry = Math.max(40, isLow ? (room.height - LOW_MARGIN.top - LOW_MARGIN.bottom) / (bottom - top) : room.height / 2 - margin)
   const rx = Math.max(60, Math.min(room.width / 2 - Math.min(RING_MARGIN_X, Math.max(60, room.width * RING_MARGIN_SHARE)), ry * (isLow ? LOW_RING_ASPECT_MAX : RING_ASPECT_MAX)))
   return { centre: { x: room.width / 2, y: isLow ? LOW_MARGIN.top - top * ry : room.height / 2 }, rx, ry }
+}
+
+/** The members of a chain from head to tail; empty if there is no chain. */
+export function chainOf(nodes: readonly LayoutNode[]): readonly string[] {
+  const chain = new Set(nodes.filter(({ isHead }) => isHead).map(({ id }) => id))
+  for (const sender of chain) for (const { id, fedBy } of nodes) if (fedBy === sender) chain.add(id)
+  return [...chain]
+}
+
+/** A chain hangs from left to right, so that no link runs through a member. Members outside it stand above. */
+function chainLayout(nodes: readonly LayoutNode[], { width, height }: Room): Layout {
+  const chain = chainOf(nodes)
+  const others = nodes.map(({ id }) => id).filter((id) => !chain.includes(id))
+  const free = Math.max(0, height - LOW_MARGIN.top - LOW_MARGIN.bottom)
+  const [sag, rise] = [chain.length > 2 ? Math.min(CHAIN.sagPx, free * 0.35) : 0, others.length > 0 ? Math.min(CHAIN.risePx, free * 0.65) : 0]
+  const endsY = LOW_MARGIN.top + (free - sag + rise) / 2
+  const at = (share: number, y: number): Point => ({ x: round(CHAIN.marginPx + share * (width - 2 * CHAIN.marginPx)), y: round(y) })
+  const bow = (share: number): number => 4 * share * (1 - share)
+  const hanging = (share: number): Point => at(share, endsY + sag * bow(share))
+  const arching = (share: number): Point => at(share, endsY - rise * bow(share))
+  const points = new Map([
+    ...chain.map((id, i) => [id, hanging(i / Math.max(1, chain.length - 1))] as const), ...others.map((id, i) => [id, arching((i + 1) / (others.length + 1))] as const),
+  ])
+  // Members of one domain need not be neighbours, so each has a region of its own.
+  const regions = nodes.flatMap((node) => regionsOf([node], points, ([place = at(0, 0)]) => ({ x: place.x, y: Math.max(0, place.y - DOMAIN_NAME_OUT) })))
+  return { kind: 'chain', width, height, points, regions }
 }
 
 interface Block {

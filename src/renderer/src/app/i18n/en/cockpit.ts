@@ -33,6 +33,7 @@ export default {
       both: 'Without a leader for {span}, {requests}.',
       led: 'No leader lost.',
       ledBoth: 'No leader lost, {requests}.',
+      unelected: { counting: 'Without writes for {span} …', leaderless: 'Without writes for {span}.', both: 'Without writes for {span}, {requests}.', led: 'Writes went on.', ledBoth: 'Writes went on, {requests}.' },
       waited: 'no request waited | {count} request waited | {count} requests waited',
       failed: '{waited}, {count} failed',
     },

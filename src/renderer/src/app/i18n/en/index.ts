@@ -9,9 +9,10 @@ import member from './member'
 import cockpit from './cockpit'
 import options from './options'
 import pages from './pages'
+import routes from './routes'
 import screens from './screens'
 import shell from './shell'
 import simulator from './simulator'
 import vitals from './vitals'
 
-export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...incidents, ...simulator, ...vitals, failures, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }
+export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...incidents, ...simulator, ...vitals, failures, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }

@@ -8,6 +8,7 @@ export default {
     roles: {
       leader: 'Leader', follower: 'Follower', candidate: 'Candidate', learner: 'Learner', observer: 'Observer', witness: 'Witness', primary: 'Primary', standby: 'Standby',
       replica: 'Replica', deposed: 'Deposed', stopped: 'Stopped', killed: 'Killed', down: 'Down', damaged: 'Damaged', refilling: 'Refilling', paused: 'Paused', unknown: 'Unknown',
+      head: 'Head', middle: 'Passes on', tail: 'Tail', backup: 'Backup', alone: 'Only member', joining: 'Joining', 'left-out': 'Left out',
     },
     nonVoter: 'does not vote', halves: { outgoing: 'votes among the old members only', incoming: 'votes among the new members only' }, stale: 'stale', faulted: 'a fault is in force',
     epochs: { 'raft-term': 'Term {value}', ballot: 'Ballot {value}', view: 'View {value}', configuration: 'Configuration {value}', 'pg-timeline': 'Timeline {value}', 'redis-epoch': 'Epoch {value}', 'zab-epoch': 'Epoch {value}', 'leader-epoch': 'Leader epoch {value}' },

@@ -36,6 +36,7 @@ export default {
       both: '{span}没有领导者，{requests}。',
       led: '未导致失去领导者。',
       ledBoth: '未导致失去领导者，{requests}。',
+      unelected: { counting: '已有 {span}无法写入……', leaderless: '{span}无法写入。', both: '{span}无法写入，{requests}。', led: '写入未中断。', ledBoth: '写入未中断，{requests}。' },
       waited: '没有请求等待 | {count} 个请求等待 | {count} 个请求等待',
       failed: '{waited}，{count} 个失败',
     },

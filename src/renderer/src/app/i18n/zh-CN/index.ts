@@ -7,10 +7,11 @@ import member from './member'
 import cockpit from './cockpit'
 import options from './options'
 import pages from './pages'
+import routes from './routes'
 import screens from './screens'
 import shell from './shell'
 import simulator from './simulator'
 import ui from './ui'
 import vitals from './vitals'
 
-export default { ui, shell, ...screens, ...pages, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...incidents, ...simulator, ...vitals, failures, sentences: CHINESE.sentences }
+export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...incidents, ...simulator, ...vitals, failures, sentences: CHINESE.sentences }

@@ -11,6 +11,7 @@ export default {
     roles: {
       leader: '领导者', follower: '跟随者', candidate: '候选者', learner: '学习者', observer: '观察者', witness: '见证者', primary: '主节点', standby: '备库',
       replica: '副本', deposed: '已被取代', stopped: '已停止', killed: '已强制终止', down: '停机', damaged: '已损坏', refilling: '重新填充中', paused: '已暂停', unknown: '未知',
+      head: '链头', middle: '中继', tail: '链尾', backup: '备份节点', alone: '唯一成员', joining: '正在加入', 'left-out': '已移出',
     },
     nonVoter: '无投票权', halves: { outgoing: '仅在旧成员中投票', incoming: '仅在新成员中投票' }, stale: '已过时', faulted: '有故障生效',
     epochs: { 'raft-term': '任期 {value}', ballot: '投票编号 {value}', view: '视图 {value}', configuration: '配置 {value}', 'pg-timeline': '时间线 {value}', 'redis-epoch': '纪元 {value}', 'zab-epoch': '纪元 {value}', 'leader-epoch': '领导者纪元 {value}' },

@@ -1,0 +1,30 @@
+<script setup lang="ts">
+/** The lag between two members now. Of a member that is not heard there is no figure. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { isUnknown, unknown } from '../../../../core/observation'
+import type { PairLag } from '../../../../core/observe'
+import { useFormat } from '../../composables'
+import { Figure } from '../../ui'
+import { currentOf, lagText, unheardMs, type LagUnit } from './model'
+
+const props = defineProps<{ lag: Omit<PairLag, 'from' | 'to'> | undefined; unit: LagUnit; inWords?: boolean }>()
+const { t, locale } = useI18n()
+const format = useFormat()
+const silentMs = computed(() => (props.lag ? unheardMs(props.lag) : null))
+const shown = computed(() => {
+  const value = props.lag ? currentOf(props.lag, props.unit) : unknown('unreachable')
+  if (isUnknown(value)) return value
+  const amount = lagText(value, props.unit, locale.value)
+  return props.inWords ? t(props.unit === 'entries' ? 'route.entriesBehind' : 'route.behind', { amount }, value === 1 ? 1 : 2) : amount
+})
+</script>
+
+<template>
+  <span v-if="silentMs !== null" class="unheard">{{ t('pairs.unheard', { span: format.duration(silentMs) }) }}</span>
+  <Figure v-else :value="shown" :size="inWords ? 'text' : 'm'" />
+</template>
+
+<style scoped>
+.unheard { color: var(--state-lost); font-weight: var(--weight-medium); }
+</style>
