@@ -1,3 +1,4 @@
+export { ConfigurationGroup } from './configuration-group'
 export { Driver } from './driver'
 export { DRIVER_LIMITS, type DriverLimits } from './limits'
 export { decodeChunk, decodeEnd, encodeEnd, SNAPSHOT_RECORD_TYPES } from './snapshot-records'
