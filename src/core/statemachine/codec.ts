@@ -23,6 +23,10 @@ export const writeOptional = (writer: ByteWriter, bytes: Uint8Array | null): Byt
 
 export const readOptional = (reader: ByteReader): Uint8Array | null => (reader.flag() ? reader.sized() : null)
 
+export const writeOptionalText = (writer: ByteWriter, text: string | null): ByteWriter => (text === null ? writer.byte(0) : writer.byte(1).text(text))
+
+export const readOptionalText = (reader: ByteReader): string | null => (reader.flag() ? reader.text() : null)
+
 /** A safe integer: its sign, then its magnitude. */
 export function writeInteger(writer: ByteWriter, value: number): ByteWriter {
   assert(Number.isSafeInteger(value), 'an integer is within the safe ones')

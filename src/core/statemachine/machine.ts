@@ -1,5 +1,5 @@
 /**
- * What Quorate's nodes replicate: key-value pairs, locks, queues and counters behind client sessions. The same for every protocol:
+ * What Quorate's nodes replicate: key-value pairs, locks, queues, counters and sets behind client sessions. The same for every protocol:
  * it sees nothing of the log but the order of its commands.
  */
 import { fail, ok, type Result } from '../base'
@@ -13,7 +13,8 @@ import { decodeQuery } from './queries'
 import { Queues } from './queues'
 import { BARE, encodeReply, type Reply } from './replies'
 import { SESSION_LIMITS, Sessions, type SessionLimits } from './sessions'
-import { openSnapshot, SnapshotWriter } from './snapshot'
+import { Sets } from './sets'
+import { holdsSets, openSnapshot, SnapshotWriter } from './snapshot'
 import type { StateMachine } from './types'
 
 /** Bytes of keys and values in the answer to one list or scan; one pair always fits. */
@@ -26,6 +27,7 @@ class State {
   readonly locks = new Locks()
   readonly queues = new Queues()
   readonly counters = new Counters()
+  readonly sets = new Sets()
   readonly sessions: Sessions
   /** In the order in which they are hashed and saved. */
   readonly parts
@@ -98,14 +100,21 @@ export class ReplicatedMachine implements StateMachine {
       case 'enqueue':
       case 'dequeue': return bytesOf(this.#state.queues.operate(operation))
       case 'add': return bytesOf(this.#state.counters.operate(operation))
+      case 'set-add':
+      case 'set-remove': return BARE[this.#state.sets.operate(operation)]
+      case 'replace': {
+        const { key, value, context } = operation
+        return context === null ? this.#carryOut(clientId, value === null ? { kind: 'delete', key } : { kind: 'put', key, value }) : BARE['bad-context']
+      }
     }
   }
 
   query(bytes: Uint8Array): Uint8Array {
     const query = decodeQuery(bytes)
     if (query === null) return BARE.malformed
-    const { pairs, locks, queues, counters, sessions } = this.#state
+    const { pairs, locks, queues, counters, sets, sessions } = this.#state
     switch (query.kind) {
+      case 'versions':
       case 'get': return valueOf(pairs.get(query.key))
       case 'list': return encodeReply({ kind: 'pairs', ...pairs.scan({ prefix: '', from: query.from, to: null }, query.limit, LIST_BYTES_MAX) })
       case 'scan': return encodeReply({ kind: 'pairs', ...pairs.scan(query, query.limit, LIST_BYTES_MAX) })
@@ -115,12 +124,15 @@ export class ReplicatedMachine implements StateMachine {
       case 'count': return encodeReply({ kind: 'number', value: counters.get(query.key) })
       case 'sessions': return encodeReply({ kind: 'sessions', sessions: sessions.uses() })
       case 'place': return encodeReply({ kind: 'number', value: sessions.place() })
+      case 'elements': return encodeReply({ kind: 'elements', elements: sets.elements(query.key) })
+      case 'conflicts': return encodeReply({ kind: 'conflicts', conflicts: [], open: 0, settled: 0 })
     }
   }
 
   snapshot(): Uint8Array {
-    const out = new SnapshotWriter(this.#snapshotBytes * SNAPSHOT_GROWTH)
+    const out = new SnapshotWriter(this.#snapshotBytes * SNAPSHOT_GROWTH, this.#state.sets.size > 0)
     for (const part of this.#state.parts) part.save(out)
+    this.#state.sets.save(out)
     this.#state.sessions.saveRest(out)
     const bytes = out.finish()
     this.#snapshotBytes = bytes.length
@@ -133,6 +145,7 @@ export class ReplicatedMachine implements StateMachine {
     if (reader === null) return corrupt
     const state = new State(this.#limits)
     for (const part of state.parts) part.load(reader)
+    if (holdsSets(snapshot)) state.sets.load(reader)
     state.sessions.loadRest(reader)
     if (!reader.finished) return corrupt
     this.#state = state
@@ -143,6 +156,7 @@ export class ReplicatedMachine implements StateMachine {
   hash(): string {
     const print = new Fingerprint()
     for (const part of this.#state.parts) part.addTo(print)
+    this.#state.sets.addTo(print)
     return print.finish().toString()
   }
 }

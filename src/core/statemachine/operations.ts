@@ -1,6 +1,6 @@
 /** What a client may change, by kind of object. Keys of different kinds are different name spaces. */
 import { unreachable, type ByteReader, type ByteWriter } from '../base'
-import { keyBytes, readInteger, readKey, readOptional, writeInteger, writeOptional } from './codec'
+import { keyBytes, readInteger, readKey, readOptional, readOptionalText, writeInteger, writeOptional, writeOptionalText } from './codec'
 
 export type PairOperation =
   | { readonly kind: 'put'; readonly key: string; readonly value: Uint8Array }
@@ -26,18 +26,29 @@ export type QueueOperation =
 /** `delta` is a safe integer; the reply is the sum, or `limit-reached` where the sum would not be a safe integer. */
 export interface CounterOperation { readonly kind: 'add'; readonly key: string; readonly delta: number }
 
-export type Operation = PairOperation | LockOperation | QueueOperation | CounterOperation
+/** `value` is the element. Where members take writes without agreeing, an add wins over a removal that had not seen it. */
+export interface SetOperation { readonly kind: 'set-add' | 'set-remove'; readonly key: string; readonly value: Uint8Array }
+
+/**
+ * Writes `value` (null deletes) in place of exactly the versions that were shown with `context`; if that is null, in place of all that the asked
+ * member holds. In a cluster that keeps siblings a `put` replaces nothing.
+ */
+export interface ReplaceOperation { readonly kind: 'replace'; readonly key: string; readonly value: Uint8Array | null; readonly context: string | null }
+
+export type Operation = PairOperation | LockOperation | QueueOperation | CounterOperation | SetOperation | ReplaceOperation
 /** What makes sense without a session: a lock is held by one. */
 export type SingleOperation = Exclude<Operation, LockOperation>
 
 /** These numbers are the format. */
-const CODES = { put: 1, delete: 2, compareAndSwap: 3, append: 4, acquire: 5, release: 6, enqueue: 7, dequeue: 8, add: 9 } as const
+const CODES = { put: 1, delete: 2, compareAndSwap: 3, append: 4, acquire: 5, release: 6, enqueue: 7, dequeue: 8, add: 9, 'set-add': 10, 'set-remove': 11, replace: 12 } as const
 
 export function writeOperation(writer: ByteWriter, operation: Operation): ByteWriter {
   writer.byte(operation.kind === 'compare-and-swap' ? CODES.compareAndSwap : CODES[operation.kind]).sized(keyBytes(operation.key))
   switch (operation.kind) {
     case 'put':
     case 'append':
+    case 'set-add':
+    case 'set-remove':
     case 'enqueue': return writer.sized(operation.value)
     case 'delete':
     case 'dequeue': return writer
@@ -46,6 +57,7 @@ export function writeOperation(writer: ByteWriter, operation: Operation): ByteWr
     // Tokens begin at 1.
     case 'release': return writer.varint(operation.token ?? 0)
     case 'add': return writeInteger(writer, operation.delta)
+    case 'replace': return writeOptionalText(writeOptional(writer, operation.value), operation.context)
     default: return unreachable(operation)
   }
 }
@@ -67,6 +79,9 @@ export function readOperation(reader: ByteReader): Operation | null {
     case CODES.enqueue: return { kind: 'enqueue', key, value: reader.sized() }
     case CODES.dequeue: return { kind: 'dequeue', key }
     case CODES.add: return { kind: 'add', key, delta: readInteger(reader) }
+    case CODES['set-add']: return { kind: 'set-add', key, value: reader.sized() }
+    case CODES['set-remove']: return { kind: 'set-remove', key, value: reader.sized() }
+    case CODES.replace: return { kind: 'replace', key, value: readOptional(reader), context: readOptionalText(reader) }
     default: return null
   }
 }

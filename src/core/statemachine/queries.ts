@@ -1,6 +1,6 @@
 /** What a client may ask without changing anything, and its binary form. Decoding is total. */
-import { ByteWriter, readWhole, unreachable, utf8Decode, utf8Encode, type ByteReader } from '../base'
-import { keyBytes, readKey, readOptional, writeOptional } from './codec'
+import { ByteWriter, readWhole, unreachable, type ByteReader } from '../base'
+import { keyBytes, readKey, readOptionalText, writeOptionalText } from './codec'
 
 export type Query =
   | { readonly kind: 'get'; readonly key: string }
@@ -19,18 +19,27 @@ export type Query =
   | { readonly kind: 'sessions' }
   /** Where the machine is in the order of uses and ends of sessions, roughly; see the command `once`. */
   | { readonly kind: 'place' }
+  /** The elements of a set in the order of their bytes. */
+  | { readonly kind: 'elements'; readonly key: string }
+  /** What a key holds, with who wrote it and the context that replaces it. A cluster with one order of writes answers as to `get`. */
+  | { readonly kind: 'versions'; readonly key: string }
+  /** The conflicts that the asked member knows, of keys that begin with `prefix`: at most `limit` open ones, and as many settled ones. */
+  | { readonly kind: 'conflicts'; readonly prefix: string; readonly limit: number }
 
 /** These numbers are the format. */
-const CODES = { get: 1, list: 2, scan: 3, lock: 4, peek: 5, length: 6, count: 7, sessions: 8, place: 9 } as const
+const CODES = { get: 1, list: 2, scan: 3, lock: 4, peek: 5, length: 6, count: 7, sessions: 8, place: 9, elements: 10, versions: 11, conflicts: 12 } as const
 
 export function encodeQuery(query: Query): Uint8Array {
   const writer = new ByteWriter().byte(CODES[query.kind])
   switch (query.kind) {
     case 'list': return writer.text(query.from).varint(query.limit).bytes
-    case 'scan': return writeOptional(writer.text(query.prefix).text(query.from), query.to === null ? null : utf8Encode(query.to)).varint(query.limit).bytes
+    case 'scan': return writeOptionalText(writer.text(query.prefix).text(query.from), query.to).varint(query.limit).bytes
     case 'sessions':
     case 'place': return writer.bytes
+    case 'conflicts': return writer.text(query.prefix).varint(query.limit).bytes
     case 'get':
+    case 'elements':
+    case 'versions':
     case 'lock':
     case 'peek':
     case 'length':
@@ -53,13 +62,9 @@ function readQuery(reader: ByteReader): Query | null {
     case CODES.count: return { kind: 'count', key: readKey(reader) }
     case CODES.sessions: return { kind: 'sessions' }
     case CODES.place: return { kind: 'place' }
+    case CODES.elements: return { kind: 'elements', key: readKey(reader) }
+    case CODES.versions: return { kind: 'versions', key: readKey(reader) }
+    case CODES.conflicts: return { kind: 'conflicts', prefix: reader.text(), limit: reader.varint() }
     default: return null
   }
-}
-
-function readOptionalText(reader: ByteReader): string | null {
-  const bytes = readOptional(reader)
-  const text = bytes === null ? null : utf8Decode(bytes)
-  if (bytes !== null && text === null) reader.fail()
-  return text
 }

@@ -2,6 +2,7 @@
 import { ByteWriter, readWhole, type ByteReader } from '../base'
 import { CLIENT_ID_BYTES, readClientId, writeClientId } from './client-id'
 import { readInteger, writeInteger } from './codec'
+import { readConflict, readVersion, writeConflict, writeVersion, type Conflict, type Version } from './versions'
 
 export interface Pair {
   readonly key: string
@@ -32,6 +33,10 @@ export type BareReply =
   | { readonly kind: 'not-held' }
   /** A named limit of the object would be passed; nothing was changed. */
   | { readonly kind: 'limit-reached' }
+  /** Locks, queues, compare-and-swap and append need one order of writes, which this cluster does not keep; nothing was changed. */
+  | { readonly kind: 'needs-agreement' }
+  /** No read of this key in this cluster gave the context; nothing was changed. */
+  | { readonly kind: 'bad-context' }
 
 export type Reply = BareReply
   | { readonly kind: 'value'; readonly value: Uint8Array }
@@ -46,11 +51,17 @@ export type Reply = BareReply
   | { readonly kind: 'sessions'; readonly sessions: readonly SessionUse[] }
   /** No session was opened: which ids ended before `place` is forgotten. Ask again with `after` that place. */
   | { readonly kind: 'open-after'; readonly place: number }
+  | { readonly kind: 'elements'; readonly elements: readonly Uint8Array[] }
+  /** None if the key holds nothing, several if it has siblings. `more`: other siblings did not fit, and `context` does not replace those. */
+  | { readonly kind: 'versions'; readonly versions: readonly Version[]; readonly context: string; readonly more: boolean }
+  /** The open ones first. `open` and `settled` also count those that did not fit. */
+  | { readonly kind: 'conflicts'; readonly conflicts: readonly Conflict[]; readonly open: number; readonly settled: number }
 
 /** The order is the format: only ever append. */
 const KINDS: readonly Reply['kind'][] = [
   'done', 'not-found', 'mismatch', 'session-expired', 'already-answered', 'too-many-outstanding', 'malformed', 'value', 'pairs',
   'held', 'not-held', 'limit-reached', 'granted', 'waiting', 'number', 'lock', 'sessions', 'open-after',
+  'needs-agreement', 'bad-context', 'elements', 'versions', 'conflicts',
 ]
 
 const bare = (kind: BareReply['kind']): Uint8Array => Uint8Array.of(KINDS.indexOf(kind))
@@ -59,7 +70,8 @@ const bare = (kind: BareReply['kind']): Uint8Array => Uint8Array.of(KINDS.indexO
 export const BARE = {
   'done': bare('done'), 'not-found': bare('not-found'), 'mismatch': bare('mismatch'), 'session-expired': bare('session-expired'),
   'already-answered': bare('already-answered'), 'too-many-outstanding': bare('too-many-outstanding'), 'malformed': bare('malformed'),
-  'held': bare('held'), 'not-held': bare('not-held'), 'limit-reached': bare('limit-reached'),
+  'held': bare('held'), 'not-held': bare('not-held'), 'limit-reached': bare('limit-reached'), 'needs-agreement': bare('needs-agreement'),
+  'bad-context': bare('bad-context'),
 } satisfies Record<BareReply['kind'], Uint8Array>
 
 const BARE_BY_CODE = new Map(Object.values(BARE).map((bytes) => [bytes[0], bytes]))
@@ -80,6 +92,9 @@ export function encodeReply(reply: Reply): Uint8Array {
       if (reply.holder === null) return writer.byte(0).bytes
       return writeClientId(writer.byte(1), reply.holder).varint(reply.token).list(reply.waiting, (clientId) => writeClientId(writer, clientId)).bytes
     case 'sessions': return writer.list(reply.sessions, ({ clientId, lastUse }) => writeClientId(writer, clientId).varint(lastUse)).bytes
+    case 'elements': return writer.list(reply.elements, (element) => writer.sized(element)).bytes
+    case 'versions': return writer.list(reply.versions, (version) => writeVersion(writer, version)).text(reply.context).byte(reply.more ? 1 : 0).bytes
+    case 'conflicts': return writer.list(reply.conflicts, (conflict) => { writeConflict(writer, conflict) }).varint(reply.open).varint(reply.settled).bytes
     default: return writer.bytes
   }
 }
@@ -106,6 +121,9 @@ function readReply(kind: Reply['kind'], reader: ByteReader): Reply {
       return { kind, holder: readClientId(reader), token: reader.varint(), waiting: reader.list(readClientId, CLIENT_ID_BYTES) }
     case 'sessions':
       return { kind, sessions: reader.list(() => ({ clientId: readClientId(reader), lastUse: reader.varint() }), CLIENT_ID_BYTES + 1) }
+    case 'elements': return { kind, elements: reader.list(() => reader.sized()) }
+    case 'versions': return { kind, versions: reader.list(readVersion), context: reader.text(), more: reader.flag() }
+    case 'conflicts': return { kind, conflicts: reader.list(readConflict), open: reader.varint(), settled: reader.varint() }
     default: return { kind }
   }
 }

@@ -9,15 +9,17 @@ import { Fingerprint } from './hash'
 
 const MAGIC = utf8Encode('QRTSTATE')
 const VERSION = 1
+/** Only a state that holds sets has this version, so earlier programs read every other one. */
+const VERSION_WITH_SETS = 2
 const HEADER_BYTES = MAGIC.length + 1
 const CHECKSUM_BYTES = 8
 const FIRST_BYTES = 4096
 
 /** `room` is a guess at the size of the whole snapshot. */
 export class SnapshotWriter extends ByteWriter {
-  constructor(room: number) {
+  constructor(room: number, withSets = false) {
     super(Math.max(Math.ceil(room), FIRST_BYTES))
-    this.raw(MAGIC).byte(VERSION)
+    this.raw(MAGIC).byte(withSets ? VERSION_WITH_SETS : VERSION)
   }
 
   key(key: string): this {
@@ -51,13 +53,15 @@ export class SnapshotWriter extends ByteWriter {
 /** A reader of the parts; null where the frame around them is not that of a snapshot. */
 export function openSnapshot(bytes: Uint8Array): ByteReader | null {
   const end = bytes.length - CHECKSUM_BYTES
-  if (end < HEADER_BYTES || MAGIC.some((byte, i) => bytes[i] !== byte) || bytes[MAGIC.length] !== VERSION) return null
+  if (end < HEADER_BYTES || MAGIC.some((byte, i) => bytes[i] !== byte) || (bytes[MAGIC.length] !== VERSION && !holdsSets(bytes))) return null
   const { a, b } = checksum(bytes.subarray(0, end))
   for (let i = 0; i < CHECKSUM_BYTES; i++) {
     if (bytes[end + i] !== (((i < 4 ? a : b) >>> (24 - 8 * (i % 4))) & 0xff)) return null
   }
   return new ByteReader(bytes.subarray(0, end), HEADER_BYTES)
 }
+
+export const holdsSets = (snapshot: Uint8Array): boolean => snapshot[MAGIC.length] === VERSION_WITH_SETS
 
 const checksum = (bytes: Uint8Array): Fingerprint => new Fingerprint().bytes(bytes).finish()
 

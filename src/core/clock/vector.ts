@@ -1,0 +1,81 @@
+/** Dots name single writes, vectors name all writes up to a number of each writer (Preguiça and others 2010). */
+import type { ByteReader, ByteWriter } from '../base'
+
+/** The name of one write, for ever. Each writer numbers its writes from 1. */
+export interface Dot {
+  /** A member (`n1`), or one life of it (`n1+k3f9`): a member that cannot be sure of its last number begins a new life. */
+  readonly writer: string
+  readonly number: number
+}
+
+/** The highest number of each writer. A writer at 0 is left out. */
+export type Vector = ReadonlyMap<string, number>
+
+export const EMPTY_VECTOR: Vector = new Map()
+/** How many writers a vector may name. */
+const WRITERS_MAX = 1024
+/** Writers are shown to people and typed into shells. */
+const WRITER = /^[\w.-]{1,64}(\+\w{1,16})?$/
+
+export const writerOf = (member: string, life: string): string => `${member}+${life}`
+export const memberOf = (writer: string): string => (writer.includes('+') ? writer.slice(0, writer.indexOf('+')) : writer)
+
+export const numberOf = (vector: Vector, writer: string): number => vector.get(writer) ?? 0
+export const covers = (vector: Vector, { writer, number }: Dot): boolean => numberOf(vector, writer) >= number
+export const coversAll = (vector: Vector, other: Vector): boolean => missing(vector, other) === 0
+
+/** Counts the writes that `other` names and `vector` does not. */
+export function missing(vector: Vector, other: Vector): number {
+  let count = 0
+  for (const [writer, number] of other) count += Math.max(0, number - numberOf(vector, writer))
+  return count
+}
+
+/** Returns the least vector that covers both: `vector` itself if that covers `other`. */
+export function join(vector: Vector, other: Vector): Vector {
+  if (coversAll(vector, other)) return vector
+  const joined = new Map(vector)
+  for (const [writer, number] of other) if (number > numberOf(vector, writer)) joined.set(writer, number)
+  return joined
+}
+
+export const withDot = (vector: Vector, dot: Dot): Vector => (covers(vector, dot) ? vector : new Map(vector).set(dot.writer, dot.number))
+export const vectorOf = (dots: readonly Dot[]): Vector => dots.reduce(withDot, EMPTY_VECTOR)
+
+/** Orders by writer, then by number. */
+export const compareDots = (one: Dot, other: Dot): number => (one.writer === other.writer ? one.number - other.number : one.writer < other.writer ? -1 : 1)
+
+const dotsOf = (vector: Vector): Dot[] => [...vector.keys()].sort().map((writer) => ({ writer, number: numberOf(vector, writer) }))
+
+export const dotText = ({ writer, number }: Dot): string => `${writer}:${number}`
+/** Equal vectors give equal text: `n1:412,n3:97`. */
+export const vectorText = (vector: Vector): string => dotsOf(vector).map(dotText).join(',')
+
+export function writeDot(out: ByteWriter, { writer, number }: Dot): ByteWriter {
+  // A writer is ASCII, so it needs no encoded copy.
+  out.varint(writer.length)
+  for (let i = 0; i < writer.length; i++) out.byte(writer.charCodeAt(i))
+  return out.varint(number)
+}
+
+export function readDot(reader: ByteReader): Dot {
+  const dot = { writer: reader.text(), number: reader.varint() }
+  if (dot.number === 0 || !WRITER.test(dot.writer)) reader.fail()
+  return dot
+}
+
+/** Equal vectors give equal bytes. */
+export const writeVector = (out: ByteWriter, vector: Vector): ByteWriter => out.list(dotsOf(vector), (dot) => writeDot(out, dot))
+
+export function readVector(reader: ByteReader): Vector {
+  const count = reader.varint()
+  if (count > WRITERS_MAX) reader.fail()
+  const vector = new Map<string, number>()
+  for (let last = ''; vector.size < count && !reader.failed;) {
+    const { writer, number } = readDot(reader)
+    if (writer <= last) reader.fail()
+    vector.set(writer, number)
+    last = writer
+  }
+  return vector
+}
