@@ -1,5 +1,6 @@
 /** The protocol's invariants over one simulation. */
-import type { MachineEvent } from '../core/machine'
+import type { MachineEvent, Position } from '../core/machine'
+import type { StoreOperation } from '../core/replication/keys'
 import type { InvariantCheck } from './invariant'
 import type { Broken } from './ledger'
 import type { SimulatedNode } from './node'
@@ -52,9 +53,16 @@ export class Checks {
   }
 
   afterRestart(node: SimulatedNode): void {
-    if (node.isByzantine) return
+    if (!node.isByzantine) this.#each(node, (check) => check.afterRestart?.(node))
+  }
+
+  acknowledged(node: SimulatedNode, operation: StoreOperation, position: Position): void {
+    if ('vector' in position) this.#each(node, (check) => check.afterAcknowledged?.(node, operation, position.vector))
+  }
+
+  #each(node: SimulatedNode, look: (check: InvariantCheck) => string | null | undefined): void {
     for (const { name, source, check } of this.#checks) {
-      const message = check.afterRestart?.(node) ?? null
+      const message = look(check) ?? null
       if (message !== null) this.#cluster.fail({ invariant: name, source, message }, node.id)
     }
   }

@@ -50,7 +50,7 @@ export class Cluster {
   readonly twins: Twins
   readonly listeners: Listener[] = []
   readonly #byId = new Map<string, SimulatedNode>()
-  readonly #checks = new Checks(this)
+  readonly checks = new Checks(this)
   /** Those that have ever run. */
   readonly #started: SimulatedNode[] = []
   #isFounded = false
@@ -84,7 +84,7 @@ export class Cluster {
   /** Starts the founders. Invariants begin when all of them are there and none has done anything yet. */
   found(): void {
     for (const node of this.nodes) if (node.index < this.plan.nodes) this.start(node)
-    this.#checks.begin(this.#started)
+    this.checks.begin(this.#started)
     this.#isFounded = true
     for (const node of this.#started) this.#guarded(node, () => { this.settle(node) })
   }
@@ -197,7 +197,7 @@ export class Cluster {
     else {
       this.trace.counts.restarts++
       this.trace.tell({ kind: 'restart', atMs: this.nowMs, node: node.id, records: recovered.value.length })
-      this.#checks.afterRestart(node)
+      this.checks.afterRestart(node)
     }
     const period = this.plan.timing.tickMs / node.rate
     this.queue.push(quantise(this.nowMs + node.random.next() * period), EVENTS.tick, node, incarnation)
@@ -374,7 +374,7 @@ export class Cluster {
 
   #check(node: SimulatedNode): void {
     if (node.isByzantine || this.violation !== null) return
-    if (!this.#checks.afterStep(node)) return
+    if (!this.checks.afterStep(node)) return
     const { committedIndex, firstIndex } = node.machine.status()
     this.#states.logChanged(node, firstIndex)
     if (committedIndex <= node.committed) return
@@ -392,7 +392,7 @@ export class Cluster {
   #event(node: SimulatedNode, event: MachineEvent): void {
     this.phases.event(node.id, event, this.nowMs)
     tellEvent(this.trace, this.nowMs, node, event, this.adapter)
-    this.#checks.told(node, event)
+    this.checks.told(node, event)
     for (const listener of this.listeners) listener.onEvent(node, event)
   }
 }

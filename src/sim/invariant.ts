@@ -1,5 +1,6 @@
 /** What must hold after every step: see invariants/<protocol>/, named as in the literature. */
-import type { LogRecord, ProtocolMachine } from '../core/machine'
+import type { LogRecord, PositionVector, ProtocolMachine } from '../core/machine'
+import type { StoreOperation } from '../core/replication/keys'
 
 /** A node as an invariant sees it. */
 export interface NodeView<Machine extends ProtocolMachine = ProtocolMachine> {
@@ -15,6 +16,8 @@ export interface NodeView<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly durable?: readonly LogRecord[]
   /** How many of the first durable records it has told the log to give back. */
   readonly released?: number
+  /** How often it was given an empty disk. */
+  readonly refills?: number
 }
 
 export interface World<Machine extends ProtocolMachine = ProtocolMachine> {
@@ -29,6 +32,8 @@ export interface InvariantCheck<Machine extends ProtocolMachine = ProtocolMachin
   afterStep(node: NodeView<Machine>): string | null
   /** `node` came back from its disk. */
   afterRestart?(node: NodeView<Machine>): string | null
+  /** `node`, a member of a store, is answering a write with this position. */
+  afterAcknowledged?(node: NodeView<Machine>, operation: StoreOperation, position: PositionVector): string | null
 }
 
 export interface Invariant<Machine extends ProtocolMachine = ProtocolMachine> {

@@ -6,6 +6,8 @@
 import type { Cluster } from './cluster'
 import type { Nemesis } from './nemesis'
 import type { SimulatedNode } from './node'
+import { whyApart } from './stores/converged'
+import { refill } from './stores/refill'
 import { shuffled, streamOf } from './streams'
 import type { Workload } from './workload'
 
@@ -89,6 +91,13 @@ export class Liveness {
   #chooseCore(): readonly SimulatedNode[] {
     const cluster = this.#cluster
     const random = streamOf(cluster.plan.seed, 'core')
+    const { store, nodes } = cluster.plan
+    if (store) {
+      for (const node of cluster.nodes) if (node.isDamaged || node.isRotten) refill(cluster, node)
+      // A member that is being filled needs all others, and a new one needs a majority.
+      const needed = cluster.nodes.some(({ refills }) => refills > 0) ? nodes : Math.max(store.read, store.write, (nodes >> 1) + 1)
+      return shuffled(random, cluster.nodes).slice(0, needed)
+    }
     const views = cluster.nodes.filter((node) => node.hasStarted && !node.isByzantine && !node.isGone).map((node) => node.machine.members.filter((member) => member.voter).map(({ id }) => id))
     const isEnough = (ids: ReadonlySet<string>): boolean => views.every((voters) => (
       voters.length === 0 || voters.filter((id) => ids.has(id)).length >= voters.length - cluster.adapter.faultsMax(voters.length)))
@@ -169,7 +178,11 @@ export class Liveness {
 
   #enter(stage: Stage): void {
     if (stage === 'steady') this.#electionsBefore = this.elections
-
+    // Members of a store forget only what all of them hold, so all come back.
+    if (stage === 'quiet' && this.#cluster.plan.store) {
+      this.core = this.#cluster.nodes
+      for (const node of this.core) this.#heal(node)
+    }
     this.stage = stage
     this.#stageAtMs = this.#cluster.nowMs
   }
@@ -252,6 +265,11 @@ export class Liveness {
   /** Why the core is not yet in one state; null when it is. */
   #apart(): string | null {
     if (this.#workload.waiting > 0) return `${this.#workload.waiting} clients still wait.`
+    if (this.#cluster.plan.store) {
+      const why = whyApart(this.core)
+      this.stateHash = why === null ? this.core[0]?.driver?.state.hash() ?? null : null
+      return why
+    }
     const nodes = this.#members()
     let states = ''
     let applied = ''

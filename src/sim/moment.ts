@@ -24,9 +24,9 @@ function observe(cluster: Cluster, node: SimulatedNode): NodeObservation {
     ...about, rttMs: unknown('not-measured'), reachability: 'ok',
     groups: [node.driver.describe()],
     links: linksOf(cluster, node),
-    alarms: [], version: unknown('not-supported'),
+    alarms: node.machine.alarms?.() ?? [], version: unknown('not-supported'),
     storage: { usedBytes: BigInt(node.disk.log.bytesUsed()), inUseBytes: unknown('not-supported'), quotaBytes: unknown('not-supported') },
-    extras: { applied: node.application?.order ?? 0, appliedHash: node.application?.hash() ?? '' },
+    extras: { applied: node.application?.order ?? 0, appliedHash: node.driver.state.hash() },
   }
 }
 

@@ -31,6 +31,10 @@ export class SimulatedNode implements NodeView {
   isGone = false
   /** Damage was done to its disk by plan. */
   isDamaged = false
+  /** How often it was given an empty disk. */
+  refills = 0
+  /** How far its wall clock has jumped. */
+  jumpedMs = 0
   /** Its storage has failed and it must say nothing more. */
   hasStopped = false
   /** How many faults hold it down now. */

@@ -9,7 +9,7 @@ import type { Adapter } from './protocols'
 /** A phase that is known by what was seen of it lasts so many ticks after the last of that. */
 const LINGER_TICKS = 2
 /** Messages that carry a state, ask for one or answer to one. Entries that a member lacks are replication, however many. */
-const TRANSFERRING = new Set(['snapshot-chunk', 'snapshot-response', 'snapshot-offer', 'snapshot-request', 'offer', 'fetch-chunk', 'chunk'])
+const TRANSFERRING = new Set(['snapshot-chunk', 'snapshot-response', 'snapshot-offer', 'snapshot-request', 'offer', 'fetch-chunk', 'chunk', 'state', 'hint'])
 const ELECTING = new Set(['candidate', 'pre-candidate'])
 
 /** A node, as far as this asks. */
@@ -21,14 +21,14 @@ export interface Occupied {
 
 export class Occupation {
   readonly #nodes: readonly Occupied[]
-  readonly #adapter: Pick<Adapter, 'isChangingMembers'>
+  readonly #adapter: Pick<Adapter, 'isChangingMembers' | 'isLeaderless'>
   readonly #lingerMs: number
   #snapshotUntilMs = 0
   #transferUntilMs = 0
   #changeUntilMs = 0
   #changedAt = 0
 
-  constructor(nodes: readonly Occupied[], adapter: Pick<Adapter, 'isChangingMembers'>, tickMs: number) {
+  constructor(nodes: readonly Occupied[], adapter: Pick<Adapter, 'isChangingMembers' | 'isLeaderless'>, tickMs: number) {
     this.#nodes = nodes
     this.#adapter = adapter
     this.#lingerMs = LINGER_TICKS * tickMs
@@ -59,7 +59,8 @@ export class Occupation {
     const running = this.#nodes.filter((node) => node.isRunning)
     const machines = running.filter((node) => !node.isByzantine).map((node) => node.machine)
     if (nowMs < this.#changeUntilMs || this.#adapter.isChangingMembers(machines)) return 'reconfiguration'
-    if (machines.some((machine) => ELECTING.has(machine.status().role)) || !running.some((node) => node.machine.status().isLeader)) return 'election'
+    const isLed = this.#adapter.isLeaderless === true || running.some((node) => node.machine.status().isLeader)
+    if (!isLed || machines.some((machine) => ELECTING.has(machine.status().role))) return 'election'
     return nowMs < this.#snapshotUntilMs ? 'snapshot' : 'idle'
   }
 }

@@ -11,6 +11,9 @@ import type { AdaptedProtocol } from './protocols'
 import { streamOf } from './streams'
 import type { Trace } from './trace'
 
+/** The wall time at which a simulation begins: far enough from 0 for clocks to jump back. */
+const WALL_START_MS = 86_400_000
+
 interface Around {
   readonly plan: SimulationPlan
   readonly adapted: AdaptedProtocol
@@ -28,7 +31,7 @@ export function openDriver(
   const { options } = plan
   const { incarnation, id, copy } = node
   return Driver.open({
-    protocol: adapted.open(id, copy),
+    protocol: adapted.open(id, copy, node.refills > 0),
     groupId: 'simulated', nodeId: id,
     members: cluster.founders.some((member) => member.id === id) ? cluster.founders : [...cluster.founders, { id, name: id, address: id, voter: false }],
     timing: plan.timing,
@@ -36,6 +39,7 @@ export function openDriver(
     storage: accountedFor(node, recovered),
     transport: { send: (to, bytes, kind) => { if (node.incarnation === incarnation) cluster.send(node, to, bytes, kind ?? '') }, statistics: () => [] },
     stateMachine: application,
+    wallMs: () => Math.floor(WALL_START_MS + cluster.nowMs + (plan.store?.wallSkewsMs[node.index] ?? 0) + node.jumpedMs),
     recovered,
     onRestored: (index) => { cluster.restored(node, index) },
     requestFlush: () => { if (node.incarnation === incarnation) node.isFlushDue = true },

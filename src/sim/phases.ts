@@ -23,7 +23,7 @@ export class Phases {
   #transferUntilMs = 0
   #reconfigurationUntilMs = 0
 
-  constructor(nodes: readonly Occupied[], adapter: Pick<Adapter, 'isChangingMembers'>, tickMs: number) {
+  constructor(nodes: readonly Occupied[], adapter: Pick<Adapter, 'isChangingMembers' | 'isLeaderless'>, tickMs: number) {
     this.occupation = new Occupation(nodes, adapter, tickMs)
     this.#lingerMs = LINGER_TICKS * tickMs
   }

@@ -3,7 +3,7 @@
  * virtual milliseconds since its start. Nodes are called n1, n2, ...; the first `nodes` of them found the cluster, `spares` more stand
  * by to be added.
  */
-import type { MemberChange, ProtocolName, Timing } from '../core/machine'
+import type { Level, MemberChange, ProtocolName, Timing } from '../core/machine'
 import type { DriverLimits } from '../runtime/driver'
 
 export const PLAN_VERSION = 1
@@ -123,6 +123,18 @@ export interface ProtocolPlan {
   readonly priorities?: Readonly<Record<NodeName, number>>
   /** An operator hands leadership over in this run; absent: where the adapter says so. */
   readonly leadershipTransfer?: boolean
+}
+
+/** Settings of a kind without a leader. */
+export interface StorePlan {
+  readonly conflicts: 'last-write' | 'siblings'
+  /** How many members a read and a write have to reach. */
+  readonly read: number
+  readonly write: number
+  /** What all clients ask for. If the members refuse it, they ask for the next weaker level. */
+  readonly level: Level
+  /** How far the wall clock of each node is ahead of true time. */
+  readonly wallSkewsMs: readonly number[]
 }
 
 export type LiarBehaviour = 'equivocate' | 'forge' | 'replay' | 'withhold' | 'garbage' | 'silent' | 'reuse' | 'starve' | 'foresee'
@@ -249,6 +261,7 @@ export interface SimulationPlan {
   readonly clocks: readonly ClockPlan[]
   readonly workload: WorkloadPlan
   readonly options: ProtocolPlan
+  readonly store?: StorePlan
   readonly byzantine: readonly ByzantinePlan[]
   /** Ordered by `atMs`. */
   readonly faults: readonly FaultEvent[]

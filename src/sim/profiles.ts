@@ -57,7 +57,7 @@ const FEW = [3, 3, 5] as const
 const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
   mixed: { weight: 5, spares: [0, 0, 1], faults: MIXED, scenes: ['deposedWithSlowDisk', 'leftBehind', 'forgottenLeader', 'darkAfterCommit'] },
   elections: {
-    weight: 4, nodes: [3, 3, 5, 5, 5], moments: ['election', 'elected', 'committed', 'write-in-flight'],
+    protocols: PROTOCOL_NAMES.filter((name) => PROTOCOLS[name].leaderless !== true), weight: 4, nodes: [3, 3, 5, 5, 5], moments: ['election', 'elected', 'committed', 'write-in-flight'],
     faults: { 'crash': 6, 'pause': 3, 'partition': 8, 'clog': 2, 'delay': 2, 'reordering': 2, 'duplication': 1, 'transfer-leadership': 2, 'power-loss': 1, 'torn-write': 2, 'drop': 1 },
     scenes: ['deposedWithSlowDisk', 'handedOverAndCut', 'forgottenLeader', 'darkAfterCommit'],
   },

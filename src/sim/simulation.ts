@@ -9,6 +9,9 @@ import type { SimulatedNode } from './node'
 import type { FaultEvent, SimulationPlan } from './plan'
 import { adapterOf } from './protocols'
 import { EventQueue } from './queue'
+import { StoreClient } from './stores/client'
+import { StoreHistory } from './stores/history'
+import { refillRotten } from './stores/refill'
 import { Trace } from './trace'
 import type {
   LinearizabilityVerdict, LogRow, NodeSummary, SimulationOptions, SimulationReport, Violation,
@@ -21,6 +24,8 @@ export class Simulation {
   readonly #trace: Trace
   readonly #cluster: Cluster
   readonly #workload: Workload
+  /** Null unless the plan is of a store. */
+  readonly #store: StoreHistory | null
   readonly #liveness: Liveness
   readonly #isGoingOn: boolean
   #verdict: LinearizabilityVerdict = 'not-checked'
@@ -51,7 +56,10 @@ export class Simulation {
       })
       cluster.call(liar.untilMs, () => { cluster.adapted.behave(liar.node, null) })
     }
-    this.#workload.begin(clientsOf(this.#cluster, this.#workload))
+    const store = plan.store ? new StoreHistory(cluster, this.#workload, plan.store) : null
+    this.#store = store
+    this.#workload.begin(store ? Array.from({ length: plan.workload.clients }, (_, i) => new StoreClient(i, cluster, store)) : clientsOf(cluster, this.#workload))
+    if (store) refillRotten(cluster)
     nemesis.begin()
   }
 
@@ -124,7 +132,7 @@ export class Simulation {
       }, null)
     }
     if (this.violation !== null && !this.#isGoingOn) return
-    const judged = judge(this.#workload.history())
+    const judged = this.#store?.judge() ?? judge(this.#workload.history())
     this.#verdict = judged.verdict
     const broken = judged.broken ?? this.#workload.levels.judge()
     if (broken !== null) cluster.fail(broken, null)

@@ -37,6 +37,8 @@ export class States {
     const { trace, adapter } = this.#cluster
     if (firstIndex > node.firstIndex) {
       if (node.firstIndex > 0) trace.did('log-compacted')
+      // A store keeps its own state, so its snapshots show only here.
+      if (node.firstIndex > 0 && adapter.isLeaderless) this.snapshotTaken(node)
       node.firstIndex = firstIndex
     }
     const replacements = adapter.replacements(node.machine)

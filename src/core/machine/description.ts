@@ -26,7 +26,7 @@ export type OptionDescription = {
   | { readonly kind: 'choice'; readonly choices: readonly string[]; readonly default: string }
   | { readonly kind: 'switch'; readonly default: boolean }
   /** A number with the name of a limit of the driver (runtime/driver/limits.ts) sets that limit. */
-  | { readonly kind: 'number'; readonly unit: 'entries' | 'bytes'; readonly min: number; readonly max: number; readonly default: number }
+  | { readonly kind: 'number'; readonly unit: 'entries' | 'bytes' | 'members'; readonly min: number; readonly max: number; readonly default: number }
   /** Names of members in an order, each once. */
   | { readonly kind: 'members'; readonly max: number; readonly default: readonly string[] }
 )

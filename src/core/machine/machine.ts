@@ -7,14 +7,14 @@
  * comes back exactly once.
  */
 import type { Random, Result } from '../base'
-import type { GroupObservation, MemberClaim } from '../observation'
+import type { Alarm, GroupObservation, MemberClaim } from '../observation'
 import type { Control, ControlOutcome } from './control'
 import type { LogRecord, RecordLocation, RecordReader, RecoveredRecord } from './records'
 import type { FrameRefusal } from './refusals'
 import type { ReceivedSnapshot, SnapshotHead, SnapshotSource } from './snapshot'
 import type { StoreAnswer, StoreRequest, StoreState } from './store-requests'
 
-export type ProtocolName = 'raft' | 'paxos' | 'pbft'
+export type ProtocolName = 'raft' | 'paxos' | 'pbft' | 'quorum'
 
 export interface Timing {
   /** Wall time of one tick in milliseconds; only used to express silence and lag in `describe()`, and leases. */
@@ -255,6 +255,8 @@ export interface ProtocolMachine {
   readonly members: readonly MemberClaim[]
   status(): MachineStatus
   describe(): GroupObservation
+  /** What an operator should know of this member's input. */
+  alarms?(): readonly Alarm[]
   /** What the log holds from `from` up to but not including `to`, as far as it is in memory or in storage. */
   entries(from: number, to: number): readonly LogEntryView[]
 }

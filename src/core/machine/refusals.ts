@@ -7,6 +7,7 @@ const WHAT = {
   'index-out-of-reach': 'It spoke of a place in the log that the group cannot have reached.',
   'second-leader': 'It claimed to lead a term or ballot that another member leads.',
   'contradiction': 'It sent a message that contradicts itself.',
+  'unknown-member': 'It spoke of a member that the group does not have.',
   'no-data': 'It sent entries without their data to a member that keeps data, or with it to a witness.',
 } as const
 

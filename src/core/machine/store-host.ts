@@ -3,7 +3,7 @@
  * the store says until the records before it are durable.
  */
 import { ByteReader, ByteWriter, fail, ok, present } from '../base'
-import type { GroupObservation, MemberClaim } from '../observation'
+import type { Alarm, GroupObservation, MemberClaim } from '../observation'
 import type { Control, ControlOutcome } from './control'
 import type { Effects, Frame, MachineEvent, MachineRecovery, MachineStatus, Protocol, ProtocolMachine, ProtocolName } from './machine'
 import type { LogRecord } from './records'
@@ -15,6 +15,7 @@ import type { StoreAnswer, StoreRequest } from './store-requests'
 const HELD_BYTES_MAX = 32 * 1024 * 1024
 /** What a frame or an answer weighs in memory beside its bytes. */
 const OVERHEAD_BYTES = 128
+const ALARM_LASTS_MS = 60_000
 const NONE: readonly never[] = []
 const NO_CONTROL: ControlOutcome = { kind: 'refused', code: 'not-supported', message: 'This cluster has no leader, and its members are fixed.' }
 
@@ -36,6 +37,8 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
   /** Durable turns whose answers the driver has not taken yet. */
   #released: Turn[] = []
   #events: MachineEvent[] = []
+  readonly #alarms = new Map<string, { readonly text: string; readonly untilTick: number }>()
+  #ticks = 0
   #hasInputs = false
   #heldBytes = 0
   /** Numbers of records: the last one written, the last durable one, and the last one in a snapshot. */
@@ -50,6 +53,7 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
       send: (frame) => { this.#hold(frame.bytes.length).frames.push(frame) },
       answer: (token, outcome) => { this.#hold('reply' in outcome ? outcome.reply.length : 0).answers.push({ token, outcome }) },
       tell: (event) => { this.#events.push(event) },
+      alarm: (code, text) => { this.#alarms.set(code, { text, untilTick: this.#ticks + ALARM_LASTS_MS / config.timing.tickMs }) },
     })
   }
 
@@ -90,6 +94,7 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
   }
 
   tick(): void {
+    this.#ticks++
     if (this.#isFull) return
     this.store.tick()
     this.store.endTurn?.()
@@ -157,6 +162,10 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
 
   describe(): GroupObservation {
     return this.store.describe()
+  }
+
+  alarms(): readonly Alarm[] {
+    return [...this.#alarms].flatMap(([code, { text, untilTick }]) => (this.#ticks < untilTick ? [{ code, text }] : []))
   }
 
   // The rest of the contract is about an ordered log, which a store does not have.

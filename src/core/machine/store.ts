@@ -21,6 +21,8 @@ export interface StoreOutput {
   /** Exactly once for each request. */
   answer(token: number, outcome: StoreOutcome): void
   tell(event: MachineEvent): void
+  /** Raises an alarm, which lapses unless it is raised again. */
+  alarm(code: string, text: string): void
 }
 
 /** At its start a store gets `restore` if there is a snapshot, `replay` for each record after the snapshot, then `start`. */

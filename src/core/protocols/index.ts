@@ -4,11 +4,12 @@ import { LEVELS, withDefaults, type Level, type Operation, type OptionDescriptio
 import { PAXOS } from '../paxos/description'
 import { PBFT } from '../pbft/description'
 import { RAFT } from '../raft/description'
+import { QUORUM } from '../replication/quorum/description'
 
-export const PROTOCOLS: Readonly<Record<ProtocolName, ProtocolDescription>> = { raft: RAFT, paxos: PAXOS, pbft: PBFT }
+export const PROTOCOLS: Readonly<Record<ProtocolName, ProtocolDescription>> = { raft: RAFT, paxos: PAXOS, pbft: PBFT, quorum: QUORUM }
 export const PROTOCOL_NAMES = Object.keys(PROTOCOLS) as readonly ProtocolName[]
 
-const ALL = { ...RAFT.options, ...PAXOS.options, ...PBFT.options }
+const ALL = { ...RAFT.options, ...PAXOS.options, ...PBFT.options, ...QUORUM.options }
 export type OptionName = keyof typeof ALL
 /** The options of all protocols. An option that several protocols have is the same for each. */
 export const OPTIONS: Readonly<Record<OptionName, OptionDescription>> = ALL

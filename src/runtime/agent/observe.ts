@@ -55,7 +55,7 @@ export class Observer {
       reachability: 'ok',
       groups: [driver.describe()],
       links: this.links(),
-      alarms: [...this.observed.alarms(), ...(driver.status().term > EPOCH_END ? [TERMS_USED_UP] : [])],
+      alarms: [...this.observed.alarms(), ...driver.machine.alarms?.() ?? [], ...(driver.status().term > EPOCH_END ? [TERMS_USED_UP] : [])],
       version: VERSION,
       storage: { usedBytes: BigInt(wal.bytesUsed()), inUseBytes: BigInt(wal.bytesInUse()), quotaBytes: unknown('not-supported') },
       vitals: meter.read(driver.machine.status().leaderId, taken + installed),

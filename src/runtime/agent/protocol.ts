@@ -6,6 +6,7 @@ import { paxosOptionsOf, paxosProtocol } from '../../core/paxos'
 import { liarProtocol, type LiarMachine, type PbftOptions } from '../../core/pbft'
 import type { ProtocolOptions } from '../../core/protocols'
 import { raftOptionsOf, raftProtocol } from '../../core/raft'
+import { quorumOptionsOf, quorumProtocol } from '../../core/replication/quorum'
 import type { Behaviour, MemberAddress, NodeStart, SigningKeys } from '../../contract/agent'
 import { DRIVER_LIMITS, type DriverLimits } from '../driver'
 import { CommandCheck, openSigner, PUBLIC_KEY_BYTES, readPrivateKey, readPublicKey, SEED_BYTES } from '../signer'
@@ -37,7 +38,7 @@ export function limitsOf(options: ProtocolOptions): Partial<DriverLimits> {
 }
 
 /** The machine of each protocol, as a node starts it. */
-const MACHINES: Readonly<Record<ProtocolName, (start: NodeStart) => Result<ChosenProtocol, 'bad-start'>>> = { raft: raftOf, paxos: paxosOf, pbft: pbftOf }
+const MACHINES: Readonly<Record<ProtocolName, (start: NodeStart) => Result<ChosenProtocol, 'bad-start'>>> = { raft: raftOf, paxos: paxosOf, pbft: pbftOf, quorum: quorumOf }
 
 export const protocolOf = (start: NodeStart): Result<ChosenProtocol, 'bad-start'> => MACHINES[start.protocol](start)
 
@@ -51,6 +52,10 @@ function raftOf({ nodeId, options, forced, restartedTerm }: NodeStart): Result<C
 function paxosOf({ options, forced, restartedTerm }: NodeStart): Result<ChosenProtocol, 'bad-start'> {
   const left = forced === null ? null : { survivors: forced.members.map(claimOf), lastIndex: forced.lastIndex, acceptDataLoss: true as const }
   return ok({ protocol: paxosProtocol({ ...paxosOptionsOf(options), forced: left, restartedBallot: restartedTerm ?? null }), behave: honest })
+}
+
+function quorumOf({ options, isRefill }: NodeStart): Result<ChosenProtocol, 'bad-start'> {
+  return ok({ protocol: quorumProtocol({ ...quorumOptionsOf(options), isRefill }), behave: honest })
 }
 
 function pbftOf({ nodeId, keys, options, forced, isRefill = false }: NodeStart): Result<ChosenProtocol, 'bad-start'> {

@@ -1,6 +1,7 @@
 /** Which cells of the ledger and which deeds a protocol can reach at all. */
 import type { ProtocolName } from '../../core/machine'
 import { FAULT_KINDS, PHASES, type FaultKind, type Phase } from '../plan'
+import { isStore, STORE_PHASES } from '../stores/settings'
 import { DEEDS, type Deed } from '../types'
 
 const ONLY: Readonly<Partial<Record<Deed, readonly ProtocolName[]>>> = {
@@ -14,11 +15,20 @@ const ONLY: Readonly<Partial<Record<Deed, readonly ProtocolName[]>>> = {
   'view-change': ['pbft'], 'misbehaviour-proved': ['pbft'], 'equivocation': ['pbft'],
   // Only PBFT executes what is not decided, in a profile of its own.
   'tentative-reply': ['pbft'], 'tentative-undone': ['pbft'],
+  // Only stores do these.
+  'refill': [], 'siblings-read': [],
 }
 
-export const possibleDeeds = (protocol: ProtocolName): readonly Deed[] => DEEDS.filter((deed) => ONLY[deed]?.includes(protocol) ?? true)
+/** A store has no leader, no sessions and no log in common, and its clients send nothing twice. */
+const STORE_DEEDS: readonly Deed[] = [
+  'snapshot-taken', 'torn-write', 'lost-write', 'corruption-found', 'fail-stop', 'message-reordered', 'message-duplicated', 'log-compacted', 'refill', 'siblings-read',
+]
+const STORE_FAULTS = FAULT_KINDS.filter((kind) => kind !== 'change-members' && kind !== 'transfer-leadership')
+
+export const possibleDeeds = (protocol: ProtocolName): readonly Deed[] => (isStore(protocol) ? STORE_DEEDS : DEEDS.filter((deed) => ONLY[deed]?.includes(protocol) ?? true))
 
 export function possibleCells(protocol: ProtocolName): readonly (readonly [FaultKind, Phase])[] {
+  if (isStore(protocol)) return STORE_FAULTS.flatMap((kind) => STORE_PHASES.map((phase) => [kind, phase] as const))
   // The replicas of PBFT are fixed: no change of them is ever under way, and none is asked for. Every other fault can come in every phase;
   // an operator finds a leader in an election too, where another member stands against it.
   const kinds = FAULT_KINDS.filter((kind) => protocol !== 'pbft' || kind !== 'change-members')

@@ -114,6 +114,14 @@ export class SimulatedDisk implements Disk {
     }
   }
 
+  /** An empty disk takes its place. To be called once the process is down. */
+  wipe(): void {
+    this.#files.clear()
+    this.#log = null
+    this.#uncovered = null
+    this.isMisdirectingNext = false
+  }
+
   /** Turns one bit of what was durable. The last flush is spared as long as nobody could tell such damage from a torn write after a power loss (docs/simulator.md). */
   rot(): void {
     const places = this.#places(1)

@@ -5,6 +5,7 @@
 import type { Random } from '../../core/base'
 import type { MemberChange, ProtocolName } from '../../core/machine'
 import { FAULT_KINDS, PHASES, type FaultEvent, type FaultKind, type Phase } from '../plan'
+import { isStore, STORE_PHASES } from '../stores/settings'
 import { pick, shuffled, streamOf } from '../streams'
 import { DAMAGING, drawChange, drawFault, isPossible, witnessOf, type ScheduleRoom } from './fault'
 
@@ -27,6 +28,7 @@ const RECEIVER_SHARE = 0.5
 
 /** Of the phases that are aimed at, those that the protocol has: one whose members are fixed has no changes of them. */
 function possibleAims(protocol: ProtocolName, aims: readonly Phase[]): readonly Phase[] {
+  if (isStore(protocol)) return aims.filter((phase) => STORE_PHASES.includes(phase))
   const possible = protocol === 'pbft' ? aims.filter((phase) => phase !== 'reconfiguration') : aims
   return possible.length > 0 ? possible : possibleAims(protocol, PHASES)
 }

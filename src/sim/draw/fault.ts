@@ -3,6 +3,7 @@ import type { Random } from '../../core/base'
 import type { MemberChange, ProtocolName } from '../../core/machine'
 import { PHASES, type DiskFault, type FaultEvent, type FaultKind, type NodeName, type Trigger, type Profile } from '../plan'
 import { isAimed, traitsOf } from '../profiles'
+import { isStore } from '../stores/settings'
 import { exponential, pick, shuffled } from '../streams'
 
 export interface ScheduleRoom {
@@ -35,6 +36,7 @@ function drawTrigger(random: Random, profile: Profile): Trigger {
 
 export function isPossible(kind: FaultKind, room: ScheduleRoom): boolean {
   if (DAMAGING.includes(kind)) return room.damageMax > 0
+  if (isStore(room.protocol)) return kind !== 'change-members' && kind !== 'transfer-leadership'
   // A lease rests on clocks that keep their bound, and a process that is paused has a clock that stands still.
   if (kind === 'clock-jump' || kind === 'clock-drift' || kind === 'pause') return !room.isLeased
   if (kind === 'change-members') return room.protocol !== 'pbft'

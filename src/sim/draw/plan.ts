@@ -4,6 +4,7 @@ import type { ProtocolName } from '../../core/machine'
 import { PLAN_VERSION, type PlanOverrides, type Profile, type SimulationPlan } from '../plan'
 import { possibleProfiles, traitsOf } from '../profiles'
 import { adapterOf } from '../protocols'
+import { drawStore, isStore, withStoreMoment } from '../stores/settings'
 import { streamOf } from '../streams'
 import { drawSchedule } from './schedule'
 import { drawByzantine, drawClocks, drawDisk, drawOptions, drawSize, drawTiming, drawWorkload } from './settings'
@@ -12,6 +13,9 @@ const DURATION_MS = 20_000
 const DURATIONS_MS = [10_000, 20_000, 20_000, 30_000, 45_000]
 /** In longest election timeouts; generous, since it ends as soon as everything has come together. */
 const LIVENESS_ELECTIONS = 110
+
+/** Seeds of a store also draw the profiles that other kinds run only at night. */
+const STORE_WEIGHT = 2
 
 /** The plan of `seed`. What is overridden is fixed before the rest is drawn, so that the rest fits to it. */
 export function drawPlan(protocol: ProtocolName, seed: number, asked: PlanOverrides = {}): SimulationPlan {
@@ -34,7 +38,7 @@ export function drawPlan(protocol: ProtocolName, seed: number, asked: PlanOverri
   const faults = overrides.faults ?? drawSchedule({
     protocol, profile, ids, spares: all.slice(nodes), durationMs, electionMs, delayMs: network.delay.meanMs, damageMax, liars, isLeased: options.readMode === 'lease', seed,
   })
-  return {
+  const plan: SimulationPlan = {
     version: PLAN_VERSION, protocol, profile, seed, nodes, spares, durationMs,
     livenessMs: overrides.livenessMs ?? LIVENESS_ELECTIONS * 2 * electionMs * 1.5,
     timing, synchrony, turnMs, network, disk: overrides.disk ?? drawn.disk,
@@ -42,11 +46,12 @@ export function drawPlan(protocol: ProtocolName, seed: number, asked: PlanOverri
     workload: overrides.workload ?? drawn.workload,
     options, byzantine, faults: [...faults].sort((one, other) => one.atMs - other.atMs),
   }
+  return isStore(protocol) ? { ...plan, store: overrides.store ?? drawStore(protocol, profile, nodes, seed), faults: plan.faults.map(withStoreMoment) } : plan
 }
 
 /** What a seed aims at by itself. */
 function drawProfile(protocol: ProtocolName, random: Random): Profile {
-  const weights = possibleProfiles(protocol).map((profile) => ({ profile, weight: traitsOf(profile).weight ?? 0 }))
+  const weights = possibleProfiles(protocol).map((profile) => ({ profile, weight: traitsOf(profile).weight ?? (isStore(protocol) ? STORE_WEIGHT : 0) }))
   let draw = random.next() * weights.reduce((sum, { weight }) => sum + weight, 0)
   return weights.find(({ weight }) => (draw -= weight) < 0)?.profile ?? 'mixed'
 }

@@ -6,6 +6,7 @@ import type {
 } from '../plan'
 import type { Profile } from '../plan'
 import { isAimed, traitsOf } from '../profiles'
+import { isStore } from '../stores/settings'
 import { one, pick, streamOf } from '../streams'
 
 const between = (random: Random, low: number, high: number): number => low + random.next() * (high - low)
@@ -17,7 +18,7 @@ export function drawSize(protocol: ProtocolName, profile: Profile, seed: number)
   const random = streamOf(seed, 'draw size')
   if (protocol === 'pbft') return { nodes: one(random, 4, 4, 4, 7), spares: 0 }
   const { nodes = ANY_SIZE, spares } = traitsOf(profile)
-  return { nodes: one(random, ...nodes), spares: spares === undefined ? 0 : one(random, ...spares) }
+  return { nodes: one(random, ...nodes), spares: spares === undefined || isStore(protocol) ? 0 : one(random, ...spares) }
 }
 
 export function drawTiming(protocol: ProtocolName, seed: number): Pick<SimulationPlan, 'timing' | 'synchrony' | 'network' | 'turnMs'> {

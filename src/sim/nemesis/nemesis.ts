@@ -126,6 +126,8 @@ export class Nemesis {
     const cluster = this.#cluster
     const up = cluster.nodes.filter((node) => node.isUp && node.copy === 0)
     if (name === 'leader' || name === 'follower') {
+      // In a store any two members stand for them.
+      if (cluster.plan.store) return up[name === 'leader' ? 0 : 1] ?? null
       const leaders = up.filter((node) => !node.isByzantine && node.machine.status().isLeader).sort((a, b) => b.machine.status().term - a.machine.status().term)
       if (name === 'leader') return leaders[0] ?? null
       return up.find((node) => !node.isByzantine && node !== leaders[0]) ?? null
@@ -243,6 +245,7 @@ export class Nemesis {
           if (node.pausedBy === 0) cluster.resume(node)
         }
       case 'clock-jump':
+        node.jumpedMs += fault.byMs
         cluster.jump(node, fault.byMs)
         return () => undefined
       case 'clock-drift': {

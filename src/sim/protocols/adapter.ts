@@ -5,8 +5,8 @@ import type { LiarBehaviour, SimulationPlan } from '../plan'
 
 /** The protocol within one simulation. */
 export interface AdaptedProtocol {
-  /** The protocol with the plan's options, as `nodeId` runs it; a liar's is a liar's. */
-  open(nodeId: string, copy: number): Protocol
+  /** The protocol with the plan's options, as `nodeId` runs it; a liar's is a liar's. `isRefill`: the node has lost a disk. */
+  open(nodeId: string, copy: number, isRefill?: boolean): Protocol
   /** A client made this command. */
   issued(command: Uint8Array): void
   /** What a liar does from now on; null: nothing that a correct node would not do. */
@@ -29,6 +29,7 @@ export interface ReplyCount {
 
 export interface Adapter {
   readonly name: ProtocolName
+  readonly isLeaderless?: boolean
   begin(plan: SimulationPlan): AdaptedProtocol
   /** What its terms are called, and how one is written by a machine that knows the members. */
   readonly epochWord: 'term' | 'ballot' | 'view'

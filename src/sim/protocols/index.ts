@@ -3,12 +3,13 @@ import type { ProtocolName } from '../../core/machine'
 import type { Adapter } from './adapter'
 import { paxosAdapter } from './paxos'
 import { pbftAdapter } from './pbft'
+import { quorumAdapter } from './quorum'
 import { raftAdapter } from './raft'
 
 export { raftAdapter }
 export type { AdaptedProtocol, Adapter, ReplyCount } from './adapter'
 
-const ADAPTERS: Readonly<Record<ProtocolName, Adapter>> = { raft: raftAdapter, paxos: paxosAdapter, pbft: pbftAdapter }
+const ADAPTERS: Readonly<Record<ProtocolName, Adapter>> = { raft: raftAdapter, paxos: paxosAdapter, pbft: pbftAdapter, quorum: quorumAdapter }
 
 export const PROTOCOLS = Object.keys(ADAPTERS) as readonly ProtocolName[]
 

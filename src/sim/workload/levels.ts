@@ -3,12 +3,13 @@
  * Each level has keys and a history of its own: a promise covers only operations that were made at its level.
  */
 import { utf8Decode, utf8Encode, type Random } from '../../core/base'
-import { checkConsistency, checkLinearizable, HistoryRecorder } from '../../core/checker'
+import { checkConsistency, checkLinearizable, HistoryRecorder, type History } from '../../core/checker'
 import { LEVELS, SessionPositions, type Level, type Standing } from '../../core/machine'
 import { decodeReply, encodeQuery } from '../../core/statemachine'
 import type { Driver, ProposalOutcome, ReadOutcome } from '../../runtime/driver'
 import type { Cluster } from '../cluster'
 import { EVENTS } from '../events'
+import type { Judgement } from '../judge'
 import type { Broken } from '../ledger'
 import type { SimulatedNode } from '../node'
 import { exponential, pick, streamOf } from '../streams'
@@ -21,6 +22,8 @@ const THINK_MS = 150
 const PATIENCE_ELECTIONS = 2
 /** Client numbers from here on are of these sessions. */
 const FIRST_CLIENT = 1_000
+/** Steps of search for one history; beyond them it is inconclusive. */
+const BUDGET_STEPS = 300_000
 const LOST_KEY = 'lost'
 const SOURCE = 'docs/consistency.md'
 const INVARIANTS: Readonly<Record<Level, string>> = { 'strong': 'Linearizability', 'causal': 'Causal Consistency', 'read-your-writes': 'Read Your Writes', 'eventual': 'Eventual Consistency' }
@@ -28,6 +31,18 @@ const INVARIANTS: Readonly<Record<Level, string>> = { 'strong': 'Linearizability
 type Outcome = ProposalOutcome | ReadOutcome
 interface Around {
   readonly isStopped: boolean
+}
+
+/** Judges a history of registers whose operations were all made at one level. */
+export function judgeAt(history: History, level: Level): Judgement {
+  const broken = (message: string): Broken => ({ invariant: INVARIANTS[level], source: SOURCE, message })
+  if (level === 'strong') {
+    const { verdict, failure } = checkLinearizable(history, 'register', { budget: BUDGET_STEPS, explainBudget: BUDGET_STEPS })
+    return verdict === 'not-linearizable' ? { verdict: 'violated', broken: broken(failure?.sentence ?? 'The history is not linearizable.') } : { verdict, broken: null }
+  }
+  // For `eventual`, Convergence compares the states of the members themselves.
+  const report = level === 'eventual' ? null : checkConsistency(history, 'register', level)
+  return { verdict: 'not-checked', broken: report?.verdict === 'violated' ? broken(report.sentence ?? 'The history breaks its level.') : null }
 }
 
 export class LevelSessions {
@@ -57,12 +72,8 @@ export class LevelSessions {
   /** Returns the weakest promise that a history breaks; null if all are kept. */
   judge(): Broken | null {
     for (const [level, recorder] of [...this.#recorders].reverse()) {
-      // Convergence compares the states of the members themselves.
-      if (level === 'eventual') continue
-      const history = recorder.history()
-      const report = level === 'strong' ? null : checkConsistency(history, 'register', level)
-      const message = report === null ? checkLinearizable(history, 'register', {}).failure?.sentence : report.verdict === 'violated' && report.sentence
-      if (typeof message === 'string') return { invariant: INVARIANTS[level], source: SOURCE, message }
+      const { broken } = judgeAt(recorder.history(), level)
+      if (broken !== null) return broken
     }
     return null
   }

@@ -1,0 +1,61 @@
+/**
+ * Hinted handoff: the coordinator remembers the key of each of its writes until every peer holds it, and sends a peer that is back what it missed.
+ * Hints are in memory only and never count towards W. Anti-entropy brings what they no longer cover.
+ */
+import type { Member, Peer } from './member'
+
+const HINTS_MAX = 65_536
+/** How many hints one message hands over. */
+const HANDOFF_HINTS_MAX = 1024
+
+export class Hints {
+  readonly #member: Member
+  /** By the number of the write, in rising order. */
+  readonly #hints = new Map<number, { readonly name: string; readonly atTick: number }>()
+  /** The handoff to each peer that is under way. */
+  readonly #sent = new WeakMap<Peer, { readonly upTo: number; readonly atTick: number }>()
+
+  constructor(member: Member) {
+    this.#member = member
+  }
+
+  add(number: number, name: string): void {
+    this.#hints.set(number, { name, atTick: this.#member.ticks })
+    this.#hints.delete(number - HINTS_MAX)
+  }
+
+  /** Returns how many ticks ago the write was made; null if there is no hint of it. */
+  ageOf(number: number): number | null {
+    const hint = this.#hints.get(number)
+    return hint ? this.#member.ticks - hint.atTick : null
+  }
+
+  tick(): void {
+    if (this.#hints.size === 0) return
+    const peers = [...this.#member.peers.values()]
+    const heldByAll = Math.min(...peers.map(({ upTo }) => upTo))
+    for (const number of this.#hints.keys()) {
+      if (number > heldByAll) break
+      this.#hints.delete(number)
+    }
+    for (const peer of peers) if (this.#isDue(peer)) this.#handOff(peer)
+  }
+
+  #isDue(peer: Peer): boolean {
+    const { ticks, retryTicks } = this.#member
+    const sent = this.#sent.get(peer)
+    const isUnderWay = sent !== undefined && sent.upTo > peer.upTo && ticks - sent.atTick < retryTicks
+    return !isUnderWay && this.#member.isHeard(peer) && (this.ageOf(peer.upTo + 1) ?? 0) >= retryTicks
+  }
+
+  #handOff(peer: Peer): void {
+    const { replica, config, ticks } = this.#member
+    const after = peer.upTo
+    const names: string[] = []
+    for (let hint = this.#hints.get(after + 1); hint && names.length < HANDOFF_HINTS_MAX; hint = this.#hints.get(after + 1 + names.length)) names.push(hint.name)
+    const { entries, next } = replica.page(new Set(names), config.limits.appendBytesMax)
+    const upTo = after + (next === '' ? names.length : names.indexOf(next))
+    this.#sent.set(peer, { upTo, atTick: ticks })
+    this.#member.send([peer.id], { kind: 'store', request: 0, entries, after, upTo }, 'hint')
+  }
+}

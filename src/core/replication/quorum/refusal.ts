@@ -1,0 +1,42 @@
+/** What no correct member says. */
+import { coversAll, HybridClock, numberOf, type Vector } from '../../clock'
+import { INDEXES_RISE, type FrameRefusal } from '../../machine'
+import { highestStamp, merge } from '../keys'
+import { isWithinReach } from './lives'
+import type { Member } from './member'
+import type { Message } from './messages'
+import { bytesOf } from './replica'
+
+/** More than seven members can fill one key with, and less than a record or a frame holds. */
+const STATE_BYTES_MAX = 6 * 1024 * 1024
+/** How far a stamp that no wall clock can have given may be ahead of this member's clock. */
+const STAMPS_RISE_MAX = 2 ** 32
+
+/** Returns every claim of a message about the numbers of writes. */
+export function vectorsOf(message: Message, from: string, to: string): readonly Vector[] {
+  const vectors = 'entries' in message ? message.entries.map(({ state }) => state.context) : []
+  if ('holds' in message) vectors.push(message.holds)
+  if ('upTo' in message) vectors.push(new Map<string, number>().set(message.kind === 'store' ? from : to, message.upTo))
+  return vectors
+}
+
+export function refusalOf(member: Member, message: Message, vectors: readonly Vector[]): FrameRefusal | null {
+  const { replica } = member
+  for (const vector of vectors) {
+    for (const [id, number] of vector) {
+      if (!member.isMember(id)) return 'unknown-member'
+      if (number > numberOf(replica.holds, id) + INDEXES_RISE.atOnce) return 'index-out-of-reach'
+    }
+  }
+  const isPossible = (stamp: number): boolean => HybridClock.isPossible(stamp, 0) || stamp <= replica.clock.last + STAMPS_RISE_MAX
+  if (message.kind === 'have') {
+    if (!isWithinReach(message.yourLife, member.life) || !isPossible(message.stamp)) return 'epoch-out-of-reach'
+    return coversAll(message.holds, message.floor) ? null : 'contradiction'
+  }
+  if (!('entries' in message)) return null
+  const { entries } = message
+  if (!entries.every(({ state }) => isPossible(highestStamp(state)))) return 'epoch-out-of-reach'
+  const isTooLarge = entries.some(({ name, state }) => bytesOf({ name, state: merge(replica.base(name), state) }) > STATE_BYTES_MAX)
+  const isRepeated = entries.length > 1 && new Set(entries.map(({ name }) => name)).size < entries.length
+  return isTooLarge || isRepeated || (message.kind === 'store' && message.after > message.upTo) ? 'contradiction' : null
+}
