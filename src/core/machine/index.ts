@@ -6,7 +6,7 @@ export { joinPositions, LEVELS, lineageOf, SessionPositions, type Demand, type D
 export type {
   Committed, Effects, Frame, LeadershipTerm, LogEntryView, MachineConfig, MachineEvent, MachineLimits, MachineRecovery, MachineStatus, Persist,
   ProposalRefusal, Protocol, ProtocolMachine, ProtocolName, ReadAnswer, RefusedProposal, SafeReads, Tentative,
-  Timing,
+  Reconfiguration, Timing,
 } from './machine'
 export type { LogRecord, RecordLocation, RecordReader, RecoveredRecord } from './records'
 export { MACHINE_RECORD_TYPE_MAX } from './records'

@@ -160,10 +160,17 @@ export type MachineEvent =
    */
   | { readonly kind: 'misbehaviour'; readonly nodeId: string; readonly what: string; readonly refusal?: FrameRefusal; readonly proof?: Uint8Array }
 
+/** Asks the configuration group to hold `next` if it holds `expected`; null if it holds nothing yet. The request may be lost, doubled or very late. */
+export interface Reconfiguration {
+  readonly expected: Uint8Array | null
+  readonly next: Uint8Array
+}
+
 /** What the owner must do after the inputs of one turn, in this order. */
 export interface Effects {
   readonly persist: Persist | null
   readonly send: readonly Frame[]
+  readonly reconfigure?: Reconfiguration | null
   /** True: what was executed tentatively is taken back. Where it is not, the next of `apply` are the same commands, now decided. */
   readonly undoTentative?: boolean
   /** Comes before `apply`: entries in this turn follow it. */
@@ -224,6 +231,8 @@ export interface ProtocolMachine {
   /** Stores have this in place of `propose` and `read`. Returns false if the store is busy; else the token comes back in `answers`. */
   request?(request: StoreRequest): boolean
   control(token: number, control: Control): void
+  /** The configuration group holds this, or once held it. */
+  told?(configuration: Uint8Array): void
   /** The write is queued and its records will lie here, in order. Called before `persisted`. */
   located(completion: unknown, locations: readonly RecordLocation[]): void
   /** The write and all before it are durable. */

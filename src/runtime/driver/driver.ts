@@ -170,6 +170,12 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     this.#requestFlush()
   }
 
+  /** Passes on what the configuration group holds. */
+  told(configuration: Uint8Array): void {
+    this.machine.told?.(configuration)
+    this.#requestFlush()
+  }
+
   /** Ends the turn: persists, sends and applies all that the inputs since the last flush brought about. */
   flush(): void {
     this.#isFlushRequested = false
@@ -183,6 +189,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     // Storage may fail at once.
     if (this.#hasStopped()) return
     this.#send(effects.send)
+    if (effects.reconfigure) this.#options.onReconfigure?.(effects.reconfigure)
     if (effects.undoTentative === true) this.#ahead.undo()
     this.#steps.push(effects)
     this.#changeState()

@@ -1,7 +1,7 @@
 /** What a node process gives its driver, and what it gets back. */
 import type { Failure, Random } from '../../core/base'
 import type {
-  DemandRefusal, FrameRefusal, LeadershipTerm, MachineEvent, MachineStatus, ProposalRefusal, Protocol, ProtocolMachine, SnapshotHead, Standing, Timing,
+  DemandRefusal, FrameRefusal, LeadershipTerm, MachineEvent, MachineStatus, ProposalRefusal, Protocol, ProtocolMachine, Reconfiguration, SnapshotHead, Standing, Timing,
 } from '../../core/machine'
 import type { MemberClaim } from '../../core/observation'
 import type { StateMachine } from '../../core/statemachine'
@@ -31,6 +31,8 @@ export interface DriverOptions<Machine extends ProtocolMachine = ProtocolMachine
   readonly requestFlush: () => void
   /** Role, term, leader or members changed, or another member broke the protocol. */
   readonly onEvent?: (event: MachineEvent) => void
+  /** Takes the machine's requests to the configuration group. `Driver.told` brings the answers. */
+  readonly onReconfigure?: (request: Reconfiguration) => void
   /** A command was applied and gave this reply; for observers. Called in the order of the log, before the proposer hears of it. */
   readonly onApply?: (index: number, command: Uint8Array, reply: Uint8Array) => void
   /** The storage failed: the driver has stopped for good, has answered everything it held, and must be thrown away. */
