@@ -1,9 +1,10 @@
 /** Load on a cluster: logical clients with sessions of their own, each with one operation under way at a time. */
 import { randomFillSync } from 'node:crypto'
+import { SessionPositions } from '../../core/machine'
 import { encodeQuery } from '../../core/statemachine'
 import type { LoadStart, PeerAddress } from '../../contract/agent'
 import type { LoadSample, LoadSettings } from '../../contract/load'
-import { connectCluster, openSession, type OperationClient, type Session } from '../client'
+import { atLevel, connectCluster, openSession, type OperationClient, type Session } from '../client'
 import type { SignCommand } from '../signer'
 import type { Credentials } from '../trust'
 import { Histogram } from './histogram'
@@ -11,6 +12,7 @@ import { LOAD_LIMITS } from './limits'
 
 interface LogicalClient {
   readonly number: number
+  readonly cluster: OperationClient
   session: Session | null
   /** No operation is under way, and none is waited for. */
   idle: boolean
@@ -56,7 +58,10 @@ export class LoadGenerator {
     this.settings = settings
     this.usualMs = null
     while (this.clients.length < settings.clients) {
-      this.clients.push({ number: this.clients.length, session: null, idle: true, operations: 0, watched: null })
+      const number = this.clients.length
+      // Without a leader each client keeps to one member, so that its writes do not conflict with each other.
+      const cluster = this.cluster.isLeaderless === true ? atLevel(this.cluster, { level: 'eventual', positions: new SessionPositions(), lane: number }) : this.cluster
+      this.clients.push({ number, cluster, session: null, idle: true, operations: 0, watched: null })
     }
     // One that is dropped finishes what it has under way; it is only not given more.
     for (const { session } of this.clients.splice(settings.clients)) session?.leave()
@@ -105,7 +110,7 @@ export class LoadGenerator {
   }
 
   private open(client: LogicalClient): void {
-    openSession(this.cluster, performance.now() + LOAD_LIMITS.sessionTimeoutMs, (opened) => {
+    openSession(client.cluster, performance.now() + LOAD_LIMITS.sessionTimeoutMs, (opened) => {
       const isWanted = !this.stopped && this.clients[client.number] === client
       if (opened.ok && !isWanted) opened.value.leave()
       if (!isWanted) return
@@ -119,7 +124,7 @@ export class LoadGenerator {
   private read(client: LogicalClient): void {
     const begunMs = performance.now()
     client.watched = { begunMs, isWrite: false }
-    this.cluster.run({
+    client.cluster.run({
       kind: 'read', payload: encodeQuery({ kind: 'get', key: this.key(client) }), repeatable: true,
       deadlineMs: begunMs + LOAD_LIMITS.operationTimeoutMs,
       done: (outcome) => { this.ended(client, outcome.kind === 'ok' ? 'reads' : 'errors', begunMs) },
@@ -129,7 +134,9 @@ export class LoadGenerator {
   private write(client: LogicalClient, session: Session): void {
     const begunMs = performance.now()
     client.watched = { begunMs, isWrite: true }
-    session.write({ kind: 'put', key: this.key(client), value: this.value }, begunMs + LOAD_LIMITS.operationTimeoutMs, (outcome) => {
+    const [key, value] = [this.key(client), this.value]
+    // A put would add a sibling each time.
+    session.write(this.cluster.isLeaderless === true ? { kind: 'replace', key, value, context: null } : { kind: 'put', key, value }, begunMs + LOAD_LIMITS.operationTimeoutMs, (outcome) => {
       if (outcome.kind === 'failed' && outcome.code === 'session-expired') client.session = null
       if (outcome.kind === 'unknown' || outcome.kind === 'failed') this.counts.writesFailed += 1
       this.ended(client, outcome.kind === 'unknown' ? 'unknownOutcomes' : outcome.kind === 'failed' ? 'errors' : 'writes', begunMs)

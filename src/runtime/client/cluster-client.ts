@@ -134,7 +134,7 @@ export class ClusterClient implements OperationClient {
   private connectionFor({ isDirect, operation, avoided }: Waiting): Connection | null {
     const { connections, leaderId } = this
     if (!isDirect) return leaderId === null ? null : connections.to(leaderId)
-    if (operation.member === undefined) return connections.next(avoided) ?? connections.next(null)
+    if (operation.member === undefined) return connections.next(avoided, operation.lane) ?? connections.next(null)
     const connection = connections.to(operation.member)
     return connection?.isOpen === true ? connection : null
   }

@@ -53,10 +53,15 @@ export class Connections {
     return connection
   }
 
-  /** Returns the open connections in turn, and skips silent members and those in `avoided`. Dials the others. Null if none is left. */
-  next(avoided: ReadonlySet<string> | null): Connection | null {
-    const usable = this.members.flatMap(({ nodeId }) => this.to(nodeId) ?? []).filter((each) => each.isOpen && !each.isSilent && avoided?.has(each.member.nodeId) !== true)
-    return usable[this.turn++ % usable.length] ?? null
+  /** Returns the first open connection from the place of `lane` on. Skips silent members and those in `avoided`, and dials on its way. Null if none is left. */
+  next(avoided: ReadonlySet<string> | null, lane = this.turn++): Connection | null {
+    const { members } = this
+    for (let i = 0; i < members.length; i++) {
+      const { nodeId } = members[(lane + i) % members.length] as MemberAddress
+      const connection = avoided?.has(nodeId) === true ? null : this.to(nodeId)
+      if (connection?.isOpen === true && !connection.isSilent) return connection
+    }
+    return null
   }
 
   /** Ends those to members that are not named any more. */

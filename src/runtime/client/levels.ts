@@ -8,12 +8,14 @@ export interface LevelOptions {
   readonly positions: SessionPositions
   /** The only member to ask. Left out: whoever can answer. */
   readonly member?: string | undefined
+  /** See `Operation`. */
+  readonly lane?: number
   /** Told where each answer came from, before its operation ends. */
   readonly onSource?: (source: Source) => void
 }
 
 /** Returns a view of `client` whose operations all ask for one level. A view is cheap: it shares the connections of `client`. */
-export function atLevel(client: OperationClient, { level, positions, member, onSource }: LevelOptions): OperationClient {
+export function atLevel(client: OperationClient, { level, positions, member, lane, onSource }: LevelOptions): OperationClient {
   return {
     nowMs: client.nowMs,
     isLeaderless: client.isLeaderless === true,
@@ -24,7 +26,7 @@ export function atLevel(client: OperationClient, { level, positions, member, onS
     run: (operation) => {
       if (operation.kind === 'look') return client.run(operation)
       client.run({
-        ...operation, member, demand: positions.demand(level),
+        ...operation, member, lane, demand: positions.demand(level),
         done: (outcome) => {
           if (outcome.kind === 'ok' && outcome.source !== undefined) {
             if (operation.kind === 'propose') positions.wrote(outcome.source.position)

@@ -60,6 +60,8 @@ export interface Operation {
   readonly demand?: Demand
   /** The only member to ask. Ignored where members may lie. */
   readonly member?: string | undefined
+  /** Where any member will do: operations with the same number go to the same member while it answers. Left out: to each in turn. */
+  readonly lane?: number | undefined
   readonly deadlineMs: number
   readonly done: (outcome: Outcome) => void
 }

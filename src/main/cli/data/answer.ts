@@ -1,18 +1,20 @@
 /** What came of one command, for people and for programs. */
 import { toPublicJson, utf8Decode, type Failure } from '../../../core/base'
 import { EXIT, type ExitCode } from '../exit-codes'
-import { printed, type Outcome } from '../outcome'
+import { printable, printed, type Outcome } from '../outcome'
 import { JSON_VERSION } from '../public-json'
 
 export interface Answer {
   /** All but `done` and `unknown`: nothing was changed, or nothing is there. */
-  readonly outcome: 'done' | 'mismatch' | 'not-found' | 'held' | 'limit-reached' | 'unknown'
+  readonly outcome: 'done' | 'mismatch' | 'not-found' | 'held' | 'limit-reached' | 'not-yet' | 'unknown'
   readonly text: string
   readonly hint?: string
   /** For programs. */
   readonly fields?: Readonly<Record<string, unknown>>
   /** For people, beside the text. */
   readonly remark?: string
+  /** Something else went wrong. It goes to standard error in every form. */
+  readonly warning?: string
 }
 
 export interface Asked {
@@ -25,12 +27,17 @@ function exitCodeOf({ outcome }: Answer): ExitCode {
   return outcome === 'unknown' ? EXIT.unknownOutcome : EXIT.refused
 }
 
-export function answered({ command, cluster }: Asked, answer: Answer, isJson: boolean): Outcome {
+export function answered(asked: Asked, answer: Answer, isJson: boolean): Outcome {
+  const outcome = formed(asked, answer, isJson)
+  return answer.warning === undefined ? outcome : { ...outcome, stderr: `${outcome.stderr ?? ''}! ${answer.warning}\n` }
+}
+
+function formed({ command, cluster }: Asked, answer: Answer, isJson: boolean): Outcome {
   const { outcome, text, hint, fields = {}, remark } = answer
   const exitCode = exitCodeOf(answer)
-  const complaint = { stderr: `✗ ${text}${hint === undefined ? '' : `\n  What to do: ${hint}`}\n` }
+  const complaint = { stderr: printable(`✗ ${text}${hint === undefined ? '' : `\n  What to do: ${hint}`}\n`) }
   if (isJson) {
-    const told = { version: JSON_VERSION, cluster: { id: cluster.id, name: cluster.name }, command, outcome, ...fields, ...(outcome === 'done' ? {} : { message: text }) }
+    const told = { version: JSON_VERSION, cluster: { id: cluster.id, name: cluster.name }, command, outcome, ...fields, ...(outcome === 'done' ? {} : { message: text }), ...(outcome === 'not-yet' && { hint }) }
     return { ...printed(toPublicJson(told, 2), exitCode), ...(outcome === 'unknown' ? complaint : {}) }
   }
   if (outcome !== 'done') return { exitCode, ...complaint }
@@ -41,6 +48,10 @@ export function answered({ command, cluster }: Asked, answer: Answer, isJson: bo
 export const NO_EFFECT: Readonly<Record<string, Omit<Failure, 'message'>>> = {
   'no-leader': { code: 'unreachable', hint: 'See how the cluster is with `quorate observe NAME`; give it longer with --timeout SECONDS.' },
   'too-large': { code: 'too-large', hint: 'Give a smaller value.' },
+  'member-down': { code: 'member-down', hint: 'Leave out --member, or ask another member.' },
+  'not-leader': { code: 'not-leader', hint: 'Leave out --member: the write then finds the leader.' },
+  'other-lineage': { code: 'session-before-recovery', hint: 'Use another session, or begin it again with `quorate data session delete NAME`.' },
+  'level-refused': { code: 'level-refused', hint: 'Ask for a weaker --consistency.' },
   'busy': { code: 'busy', hint: 'Try again.' },
 }
 

@@ -1,10 +1,11 @@
 /** What each command asks of the cluster, and what the answer means. */
 import { fail, ok, utf8Encode, type Failure, type Result } from '../../../core/base'
-import { decodeReply, encodeQuery, type Pair, type Query, type Reply, type SingleOperation } from '../../../core/statemachine'
-import { operateOnce } from '../../../runtime/client'
+import { ELEMENT_BYTES_MAX, SET_ELEMENTS_MAX, type Pair, type Query, type Reply, type SingleOperation } from '../../../core/statemachine'
+import { operateOnce, query } from '../../../runtime/client'
 import { columns } from '../table'
 import { NO_EFFECT, onOneLine, valueFields, valueText, type Answer } from './answer'
 import type { Reached } from './reach'
+import { versionsAnswer } from './siblings'
 
 export type CarriedOut = Result<Answer>
 
@@ -14,9 +15,26 @@ export const failureOf = (code: string, message: string): Result<never> => {
 }
 export const nonsense = (): Result<never> => failureOf('refused', 'The members gave an answer that makes no sense here.')
 
+const badContext = (key: string): Result<never> =>
+  fail('bad-context', `No get of ${key} in this cluster gave that context; nothing was changed.`, 'Give the context that `quorate data get KEY --json` shows, or leave out --context.')
+
+const OTHER_KIND = 'a cluster of Raft'
+/** Commands that need one order of all writes, and what serves in their place. */
+const INSTEAD: Readonly<Record<string, string>> = {
+  cas: '`put --context`', append: '`set-add`', enqueue: '`set-add`', dequeue: '`elements` and `set-remove`', lock: OTHER_KIND, holder: OTHER_KIND,
+}
+
+/** Refuses a command that needs agreement where every member takes writes by itself. */
+export function checkAgreement({ cluster, client }: Reached, command: string): Result<undefined, 'needs-agreement'> {
+  const instead = INSTEAD[command]
+  if (instead === undefined || client.isLeaderless !== true) return ok()
+  return fail('needs-agreement', `${command} needs agreement, which the members of ${cluster.name} do not seek: use ${instead} instead.`, 'Create a cluster that agrees: `quorate cluster create NAME --protocol raft`.')
+}
+
 /** What an operation is about, for programs. */
 function aboutOf({ kind, key }: SingleOperation): NonNullable<Answer['fields']> {
   if (kind === 'enqueue' || kind === 'dequeue') return { queue: key }
+  if (kind === 'set-add' || kind === 'set-remove') return { set: key }
   return kind === 'add' ? { counter: key } : { key }
 }
 
@@ -26,6 +44,7 @@ async function change({ client, timeoutMs }: Reached, operation: SingleOperation
   const outcome = await operateOnce(client, operation, client.nowMs() + timeoutMs)
   switch (outcome.kind) {
     case 'answered': {
+      if (outcome.reply.kind === 'bad-context') return badContext(operation.key)
       const answer = told(outcome.reply)
       return answer === null ? nonsense() : ok({ ...answer, fields: { ...about, ...answer.fields } })
     }
@@ -34,18 +53,9 @@ async function change({ client, timeoutMs }: Reached, operation: SingleOperation
   }
 }
 
-async function ask(reached: Reached, query: Query): Promise<Result<Reply>> {
-  const { client, timeoutMs } = reached
-  return new Promise((resolve) => {
-    client.run({
-      kind: 'read', payload: encodeQuery(query), repeatable: true, deadlineMs: client.nowMs() + timeoutMs,
-      done: (outcome) => {
-        const reply = outcome.kind === 'ok' ? decodeReply(outcome.reply) : null
-        if (outcome.kind !== 'ok') resolve(failureOf(outcome.kind === 'failed' ? outcome.code : 'no-leader', outcome.message))
-        else resolve(reply === null ? nonsense() : ok(reply))
-      },
-    })
-  })
+async function ask({ client, timeoutMs }: Reached, asked: Query): Promise<Result<Reply>> {
+  const outcome = await query(client, asked, client.nowMs() + timeoutMs)
+  return outcome.kind === 'answered' ? ok(outcome.reply) : failureOf(outcome.kind === 'failed' ? outcome.code : 'no-leader', outcome.message)
 }
 
 const done = (text: string, fields: NonNullable<Answer['fields']> = {}): Answer => ({ outcome: 'done', text, fields })
@@ -59,15 +69,18 @@ const plainly = (text: string, refused: Partial<Record<Reply['kind'], string>> =
 }
 
 export async function get(reached: Reached, key: string): Promise<CarriedOut> {
-  const asked = await ask(reached, { kind: 'get', key })
+  const asked = await ask(reached, { kind: reached.client.isLeaderless === true ? 'versions' : 'get', key })
   if (!asked.ok) return asked
   const { value: reply } = asked
+  if (reply.kind === 'versions') return ok(versionsAnswer(key, reply))
   if (reply.kind === 'not-found') return ok({ outcome: 'not-found', text: `${key} holds nothing.`, fields: { key } })
   return reply.kind === 'value' ? ok(done(valueText(reply.value), { key, ...valueFields(reply.value) })) : nonsense()
 }
 
-export const put = (reached: Reached, key: string, value: Uint8Array): Promise<CarriedOut> =>
-  change(reached, { kind: 'put', key, value }, plainly(`${key} was written.`), `${key} was written`, ONCE_MORE)
+/** With a `context` it replaces exactly what the `get` of that context showed. */
+export const put = (reached: Reached, key: string, value: Uint8Array, context?: string): Promise<CarriedOut> =>
+  change(reached, context === undefined ? { kind: 'put', key, value } : { kind: 'replace', key, value, context },
+    plainly(`${key} was written.`, { 'limit-reached': `${key} has too many siblings; nothing was changed. Merge them with --context.` }), `${key} was written`, ONCE_MORE)
 
 export const append = (reached: Reached, key: string, value: Uint8Array): Promise<CarriedOut> =>
   change(reached, { kind: 'append', key, value }, plainly(`${key} was appended to.`, { 'limit-reached': `${key} would become too large; nothing was changed.` }),
@@ -79,8 +92,9 @@ export const compareAndSwap = (reached: Reached, key: string, expected: string |
     plainly(`${key} was written.`, { mismatch: `${key} holds ${expected === null ? 'something already' : 'something else'}; nothing was changed.` }),
     `${key} was written`, ONCE_MORE)
 
-export const remove = (reached: Reached, key: string): Promise<CarriedOut> =>
-  change(reached, { kind: 'delete', key }, plainly(`${key} was deleted.`, { 'not-found': `${key} held nothing.` }), `${key} was deleted`, ONCE_MORE)
+export const remove = (reached: Reached, key: string, context?: string): Promise<CarriedOut> =>
+  change(reached, context === undefined ? { kind: 'delete', key } : { kind: 'replace', key, value: null, context },
+    plainly(`${key} was deleted.`, { 'not-found': `${key} held nothing.`, 'limit-reached': `${key} has too many siblings; nothing was changed.` }), `${key} was deleted`, ONCE_MORE)
 
 export const enqueue = (reached: Reached, queue: string, value: Uint8Array): Promise<CarriedOut> =>
   change(reached, { kind: 'enqueue', key: queue, value }, plainly(`Put into ${queue}.`, { 'limit-reached': `${queue} is full; nothing was changed.` }),
@@ -100,6 +114,25 @@ export async function count(reached: Reached, counter: string): Promise<CarriedO
   const asked = await ask(reached, { kind: 'count', key: counter })
   if (!asked.ok) return asked
   return asked.value.kind === 'number' ? ok(done(String(asked.value.value), { counter, value: asked.value.value })) : nonsense()
+}
+
+const SET_ONCE_MORE = 'It may still take effect. Look with `quorate data elements SET`.'
+const SET_LIMITS = `A set holds at most ${String(SET_ELEMENTS_MAX)} elements of ${String(ELEMENT_BYTES_MAX)} bytes; nothing was changed.`
+
+export const setAdd = (reached: Reached, set: string, value: Uint8Array): Promise<CarriedOut> =>
+  change(reached, { kind: 'set-add', key: set, value }, plainly(`Added to ${set}.`, { 'limit-reached': SET_LIMITS }), `the element was added to ${set}`, SET_ONCE_MORE)
+
+export const setRemove = (reached: Reached, set: string, value: Uint8Array): Promise<CarriedOut> =>
+  change(reached, { kind: 'set-remove', key: set, value }, plainly(`Removed from ${set}.`, { 'not-found': `${set} has no such element.`, 'limit-reached': SET_LIMITS }),
+    `the element was removed from ${set}`, SET_ONCE_MORE)
+
+export async function elements(reached: Reached, set: string): Promise<CarriedOut> {
+  const asked = await ask(reached, { kind: 'elements', key: set })
+  if (!asked.ok) return asked
+  if (asked.value.kind !== 'elements') return nonsense()
+  const all = asked.value.elements
+  const fields = { set, elements: all.map(valueFields) }
+  return ok(all.length === 0 ? { outcome: 'not-found', text: `${set} is empty.`, fields } : done(all.map((each) => onOneLine(valueText(each))).join('\n'), fields))
 }
 
 export type LockState = Extract<Reply, { kind: 'lock' }>

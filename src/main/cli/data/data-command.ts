@@ -1,14 +1,17 @@
 /** `quorate data …`: the commands and their help. */
 import { Command, Option } from 'commander'
 import type { Result } from '../../../core/base'
+import { LEVELS } from '../../../core/machine'
 import { clusterOption, dataOption, type Finish } from '../fault-command'
-import { failed, type Outcome } from '../outcome'
+import { failed, inForm, type Outcome } from '../outcome'
 import { parseInteger } from '../quantities'
 import { answered } from './answer'
-import { add, append, compareAndSwap, count, dequeue, enqueue, get, holder, put, remove, scan, type CarriedOut } from './carry-out'
+import { add, append, checkAgreement, compareAndSwap, count, dequeue, elements, enqueue, get, holder, put, remove, scan, setAdd, setRemove, type CarriedOut } from './carry-out'
+import { consistently, type ConsistencyOptions } from './consistency'
 import { parseDelta, parseName, parseSeconds, readValue } from './input'
 import { lockAndRun } from './lock'
 import { reach, type DataOptions, type Reached } from './reach'
+import { sessionCommand } from './session-command'
 
 const TIMEOUT_SECONDS = '10'
 const TIMEOUT_SECONDS_MAX = 3_600
@@ -19,7 +22,7 @@ const PAIRS_MAX = 100_000
 const DATA_EXIT_CODES_HELP = `
 Exit codes:
   0  done
-  1  refused: another value, no value, a limit reached, a lock that another client holds; nothing was changed
+  1  refused: another value, no value, a limit reached, a lock that another client holds, or not yet at the level asked for; nothing was changed
   2  wrong usage
   3  nobody answered in time (no member, or no running console); nothing was changed
   6  it could not be carried out; nothing was changed
@@ -28,6 +31,7 @@ Exit codes:
   and with 9 where the lock was lost meanwhile`
 
 const VALUE = 'text; - for standard input'
+const CONTEXT = ['--context <context>', 'replace exactly the siblings that the get with this context showed'] as const
 
 /** What every command is given, and how it ends. */
 interface Host {
@@ -38,20 +42,22 @@ interface Host {
 }
 
 /** With the first of the arguments that is wrong there is nothing to carry out. */
-async function carriedOut(command: string, options: DataOptions, work: (reached: Reached) => Promise<CarriedOut>, ...checked: readonly Result<unknown>[]): Promise<Outcome> {
+async function carriedOut(command: string, options: DataOptions & ConsistencyOptions, work: (reached: Reached) => Promise<CarriedOut>, ...checked: readonly Result<unknown>[]): Promise<Outcome> {
   const timeout = parseSeconds(options.timeout, TIMEOUT_SECONDS_MAX)
-  for (const each of [timeout, ...checked]) if (!each.ok) return failed(each.error)
-  return reach(options, timeout.ok ? timeout.value : 0, async (reached) => {
-    const result = await work(reached)
+  for (const each of [timeout, ...checked]) if (!each.ok) return inForm(failed(each.error), options.json)
+  const outcome = await reach(options, timeout.ok ? timeout.value : 0, async (reached) => {
+    const possible = checkAgreement(reached, command)
+    const result = possible.ok ? await consistently(reached, options, work) : possible
     return result.ok ? answered({ command, cluster: reached.cluster }, result.value, options.json === true) : failed(result.error)
   })
+  return inForm(outcome, options.json)
 }
 
 /** Commands that put a value somewhere. */
 async function withValue(command: string, options: DataOptions, name: Result<string>, text: string, work: (reached: Reached, value: Uint8Array) => Promise<CarriedOut>): Promise<Outcome> {
-  if (!name.ok) return failed(name.error)
+  if (!name.ok) return inForm(failed(name.error), options.json)
   const value = await readValue(text, () => process.stdin)
-  return value.ok ? carriedOut(command, options, (reached) => work(reached, value.value)) : failed(value.error)
+  return value.ok ? carriedOut(command, options, (reached) => work(reached, value.value)) : inForm(failed(value.error), options.json)
 }
 
 const shared = (command: Command, { fallback }: Host): Command => command.addOption(clusterOption())
@@ -63,8 +69,8 @@ function pairCommands(sub: Sub, { finish }: Host): void {
   sub('get', 'what a key holds').argument('<key>').action(async (key: string, options: DataOptions) => {
     finish(await carriedOut('get', options, (reached) => get(reached, key), parseName(key, 'key')))
   })
-  sub('put', 'make a key hold a value').argument('<key>').argument('<value>', VALUE).action(async (key: string, text: string, options: DataOptions) => {
-    finish(await withValue('put', options, parseName(key, 'key'), text, (reached, value) => put(reached, key, value)))
+  sub('put', 'make a key hold a value').argument('<key>').argument('<value>', VALUE).option(...CONTEXT).action(async (key: string, text: string, options: DataOptions & { context?: string }) => {
+    finish(await withValue('put', options, parseName(key, 'key'), text, (reached, value) => put(reached, key, value, options.context)))
   })
   sub('append', 'put a value behind what a key holds').argument('<key>').argument('<value>', VALUE).action(async (key: string, text: string, options: DataOptions) => {
     finish(await withValue('append', options, parseName(key, 'key'), text, (reached, value) => append(reached, key, value)))
@@ -81,8 +87,8 @@ function pairCommands(sub: Sub, { finish }: Host): void {
       }
       finish(await withValue('cas', options, parseName(key, 'key'), text, (reached, value) => compareAndSwap(reached, key, expected, value)))
     })
-  sub('delete', 'make a key hold nothing').argument('<key>').action(async (key: string, options: DataOptions) => {
-    finish(await carriedOut('delete', options, (reached) => remove(reached, key), parseName(key, 'key')))
+  sub('delete', 'make a key hold nothing').argument('<key>').option(...CONTEXT).action(async (key: string, options: DataOptions & { context?: string }) => {
+    finish(await carriedOut('delete', options, (reached) => remove(reached, key, options.context), parseName(key, 'key')))
   })
   sub('scan', 'keys and what they hold, in the order of the keys').argument('[from]', 'the first key', '')
     .option('--prefix <prefix>', 'keys that begin with it', '').option('--limit <count>', 'how many at most', PAIRS)
@@ -106,6 +112,14 @@ function otherCommands(sub: Sub, { finish }: Host): void {
   sub('count', 'where a counter stands').argument('<counter>').action(async (counter: string, options: DataOptions) => {
     finish(await carriedOut('count', options, (reached) => count(reached, counter), parseName(counter, 'counter')))
   })
+  for (const [name, description, change] of [['set-add', 'add an element to a set', setAdd], ['set-remove', 'take an element out of a set', setRemove]] as const) {
+    sub(name, description).argument('<set>').argument('<element>', VALUE).action(async (set: string, text: string, options: DataOptions) => {
+      finish(await withValue(name, options, parseName(set, 'set'), text, (reached, value) => change(reached, set, value)))
+    })
+  }
+  sub('elements', 'what a set holds, one element a line').argument('<set>').action(async (set: string, options: DataOptions) => {
+    finish(await carriedOut('elements', options, (reached) => elements(reached, set), parseName(set, 'set')))
+  })
   sub('holder', 'who holds a lock').argument('<lock>').action(async (lock: string, options: DataOptions) => {
     finish(await carriedOut('holder', options, (reached) => holder(reached, lock), parseName(lock, 'lock')))
   })
@@ -121,7 +135,10 @@ function lockCommand(host: Host): Command {
       const wait = parseSeconds(options.wait ?? '0', WAIT_SECONDS_MAX)
       for (const each of [name, timeout, wait]) if (!each.ok) { finish(failed(each.error)); return }
       const waitMs = options.wait !== undefined && wait.ok ? wait.value : null
-      finish(await reach(options, timeout.ok ? timeout.value : 0, (reached) => lockAndRun(reached, { lock, waitMs, command, say, environment })))
+      finish(await reach(options, timeout.ok ? timeout.value : 0, async (reached) => {
+        const possible = checkAgreement(reached, 'lock')
+        return possible.ok ? lockAndRun(reached, { lock, waitMs, command, say, environment }) : failed(possible.error)
+      }))
     })
     .addHelpText('after', `
 The command finds its fencing token in QUORATE_FENCING_TOKEN: greater than that of every grant before it. Hand it on with whatever the command changes
@@ -136,17 +153,28 @@ ${DATA_EXIT_CODES_HELP}`)
 
 export function dataCommand(fallback: string, environment: NodeJS.ProcessEnv, say: (text: string) => void, finish: Finish): Command {
   const host: Host = { fallback, environment, say, finish }
-  const data = new Command('data').description('what a cluster of Quorate holds: keys, queues, counters and locks')
+  const data = new Command('data').description('what a cluster of Quorate holds: keys, queues, counters, sets and locks')
   const sub: Sub = (name, description) => shared(data.command(name).description(description), host).option('--json', 'print JSON as described in docs/json.md')
+    .addOption(new Option('--consistency <level>', 'what the answer must hold (default: strong, or the strongest that the cluster gives)').choices(LEVELS))
+    .option('--session <name>', 'commands with the same name are one session: causal and read-your-writes speak of it')
+    .option('--member <id>', 'ask this member only, for example n3')
     .addHelpText('after', DATA_EXIT_CODES_HELP)
   pairCommands(sub, host)
   otherCommands(sub, host)
   data.addCommand(lockCommand(host))
+  data.addCommand(sessionCommand(fallback, finish))
   return data.addHelpText('after', `
-Everything read is what all writes that had ended before have made it, whichever member leads. Every write takes effect once, however often it is sent on the way.
+A write takes effect at most once. What a read holds depends on --consistency (docs/consistency.md):
+  strong            every write that had ended before
+  causal            all that the session has written or seen, and what led to it
+  read-your-writes  the writes of the session
+  eventual          what the member has now; --json says how old that may be
+In a cluster that keeps siblings, a put without --context stands beside what the key holds.
 
 Examples:
   $ quorate data put greeting hello
+  $ quorate data put cart milk --session ann && quorate data get cart --session ann --consistency causal --member n3
+  $ quorate data set-add tags blue && quorate data elements tags
   $ quorate data put config - < config.json
   $ quorate data cas greeting hello 'good morning'
   $ quorate data cas --absent leader me

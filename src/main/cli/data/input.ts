@@ -4,7 +4,7 @@ import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../core/statemachine'
 
 const usage = (message: string, hint: string): Result<never, 'usage'> => fail('usage', message, hint)
 
-export function parseName(text: string, what: 'key' | 'queue' | 'counter' | 'lock'): Result<string, 'usage'> {
+export function parseName(text: string, what: 'key' | 'queue' | 'counter' | 'lock' | 'set'): Result<string, 'usage'> {
   const bytes = utf8Encode(text).length
   if (bytes > 0 && bytes <= KEY_BYTES_MAX) return ok(text)
   return usage(bytes === 0 ? `The name of the ${what} is empty.` : `The name of the ${what} is ${String(bytes)} bytes long.`, `Give 1 to ${String(KEY_BYTES_MAX)} bytes.`)

@@ -1,4 +1,5 @@
 /** From the name of a cluster to its members: the console that runs it tells where they are, and is asked nothing more. */
+import type { SandboxState } from '../../../contract/sandbox'
 import { PROTOCOLS } from '../../../core/protocols'
 import { connectCluster, type OperationClient } from '../../../runtime/client'
 import { commandSigner, readPrivateKey } from '../../../runtime/signer'
@@ -22,7 +23,14 @@ export interface Reached {
   readonly timeoutMs: number
 }
 
-export async function reach(options: Pick<DataOptions, 'cluster' | 'data'>, timeoutMs: number, work: (reached: Reached) => Promise<Outcome>): Promise<Outcome> {
+/** The same, with what the console knows. */
+export interface ReachedCluster extends Reached {
+  readonly state: SandboxState
+  /** Whether the console still has a cluster of this id. */
+  readonly exists: (clusterId: string) => Promise<boolean>
+}
+
+export async function reach(options: Pick<DataOptions, 'cluster' | 'data'>, timeoutMs: number, work: (reached: ReachedCluster) => Promise<Outcome>): Promise<Outcome> {
   return onCluster(options.data, options.cluster, async (connection, { id, name }) => {
     const state = await connection.call('sandbox.state', { clusterId: id })
     if (!state.ok) return failed(state.error)
@@ -43,7 +51,7 @@ export async function reach(options: Pick<DataOptions, 'cluster' | 'data'>, time
     const members = nodes.map(({ nodeId, host, address, port }) => ({ nodeId, host: address, port, ...(host !== undefined && { tunnel: () => network.dial(host, { host: address, port }) }) }))
     const client = connectCluster({ credentials: credentials.value, members, protocol, ...(key === null ? {} : { signCommand: commandSigner(key.value) }) })
     try {
-      return await work({ cluster: { id, name }, client, timeoutMs })
+      return await work({ cluster: { id, name }, client, timeoutMs, state: state.value, exists: async (clusterId) => (await connection.call('sandbox.state', { clusterId })).ok })
     } finally {
       client.close()
       network.close()
