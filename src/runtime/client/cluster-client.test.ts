@@ -87,3 +87,29 @@ test('closing ends what waits, and refuses what comes', async () => {
   expect(await waiting).toMatchObject({ kind: 'unknown' })
   expect(await run(client, 'b')).toMatchObject({ kind: 'failed', code: 'closed' })
 })
+
+const standing = { position: { lineage: 'demo', index: 7 }, ageMs: 12 }
+const hasIt: Behaviour = ({ id, payload }, reply) => { reply({ code: 'ok-at', id, standing, payload }) }
+const CAUSAL = { kind: 'read', demand: { level: 'causal', after: standing.position } } as const
+
+test('a weak read needs no leader, and goes on past members that are behind, silent or witnesses', async () => {
+  const members = [await scripted('n1', hasIt), await scripted('n2', hasIt), await scripted('n3', hasIt), await scripted('n4', hasIt)] as const
+  const client = clientOf(members)
+  for (const { nodeId } of members) expect(await run(client, 'k', { ...CAUSAL, member: nodeId, deadlineMs: Infinity })).toMatchObject({ source: { by: [nodeId] } })
+  members[0].behave(({ id }, reply) => { reply({ code: 'not-yet', id }) })
+  members[1].behave(({ id }, reply) => { reply({ code: 'no-data', id }) })
+  members[2].behave(silent)
+  expect(await run(client, 'k', { ...CAUSAL, lane: 0, deadlineMs: Infinity })).toMatchObject({ kind: 'ok', source: { by: ['n4'], ...standing } })
+  expect(await run(client, 'k', { ...CAUSAL, member: 'n1', deadlineMs: soon() })).toMatchObject({ kind: 'failed', code: 'not-yet' })
+  expect(await run(client, 'k', { ...CAUSAL, member: 'n2', deadlineMs: Infinity })).toMatchObject({ kind: 'failed', code: 'no-data' })
+})
+
+test('without a leader, a change whose answer is lost is not sent again; one for a member that is down had no effect', async () => {
+  const hangsUp: Behaviour = (_request, _reply, socket) => { socket.destroy() }
+  const [one, two] = [await scripted('n1', hangsUp), await scripted('n2', hangsUp)]
+  const client = new ClusterClient({ credentials: fixture.CLIENT, members: [{ ...one, nodeId: 'n0', tunnel: () => Promise.resolve(null) }, one, two] }, true)
+  onTestFinished(() => { client.close() })
+  expect(await run(client, 'add 1', { deadlineMs: Infinity })).toMatchObject({ kind: 'unknown' })
+  expect([...one.proposals, ...two.proposals]).toEqual(['add 1'])
+  expect(await run(client, 'add 2', { member: 'n0', deadlineMs: soon() })).toMatchObject({ kind: 'failed', code: 'member-down' })
+})
