@@ -53,8 +53,8 @@ function sourceFields(sources: readonly Source[]): NonNullable<Answer['fields']>
 /** A command that names no level ends as unreachable while no member leads. */
 function orNotYet(result: CarriedOut, level: Level, { consistency, member }: ConsistencyOptions): CarriedOut {
   if (result.ok || !(result.error.code === 'not-yet' || (result.error.code === 'unreachable' && consistency !== undefined))) return result
-  const ways = ['Try again with a longer --timeout', ...(member === undefined ? [] : ['leave out --member']), ...(level === 'eventual' ? [] : ['ask for a weaker --consistency'])]
-  return ok({ outcome: 'not-yet', text: `Not yet at level ${level}. ${result.error.message}`, hint: `${ways.join(', or ')}.` })
+  const ways = ['Try again with a longer --timeout', ...(member === undefined ? [] : ['leave out --member']), ...(level === 'eventual' ? [] : ['read at a weaker --consistency'])]
+  return ok({ outcome: 'not-yet', text: `Not yet at level ${level}. ${result.error.message}`, hint: `${ways.join(', or ')}. \`quorate observe NAME\` shows who is missing.` })
 }
 
 /** Carries `work` out at the level, in the session and at the member that the options name. */
