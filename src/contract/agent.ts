@@ -135,11 +135,14 @@ const toAgent = v.variant('kind', [
   v.object({ kind: v.literal('trust'), nodeId: name }),
   /** Where the members are now: addresses only. Who is a member the protocol decides. `recoveries`: as at the start. */
   v.object({ kind: v.literal('members'), members: some(peer), recoveries: v.exactOptional(whole(0)) }),
-  v.object({ kind: v.literal('control'), id: whole(0), control }),
+  /** `group` left out: the group that holds the data. */
+  v.object({ kind: v.literal('control'), id: whole(0), control, group: v.exactOptional(v.literal('configuration')) }),
   /** Finish what is under way, flush, and end with exit code 0. */
   v.object({ kind: v.literal('stop') }),
 ])
 export type ToAgent = v.InferOutput<typeof toAgent>
+/** What is asked of a group, and of which. */
+export type GroupControl = Pick<Extract<ToAgent, { kind: 'control' }>, 'control' | 'group'>
 
 /** The message, or in words why it cannot be read. */
 export function parseToAgent(message: unknown): ToAgent | string {

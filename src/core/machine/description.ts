@@ -75,6 +75,8 @@ export interface ProtocolDescription {
   readonly mayLie: boolean
   /** True: every member takes writes, and no log orders them. */
   readonly leaderless?: boolean
+  /** True: a Raft group in the same processes says who belongs. Witnesses vote in that group alone. */
+  readonly configurationGroup?: boolean
   /** Says why a group with these options and this many members cannot give a level; null if it can. Left out: it gives every level. */
   readonly refusesLevel?: (level: Level, options: Readonly<Partial<Record<string, OptionValue>>>, members: number) => (Unsupported & { readonly code: 'needs-agreement' | 'level-refused' }) | null
   /** Operations a second that a whole cluster on one small machine carries with ease. The load begins with it. */

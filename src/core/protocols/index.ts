@@ -11,13 +11,15 @@ export const PROTOCOL_NAMES = Object.keys(PROTOCOLS) as readonly ProtocolName[]
 
 const ALL = { ...RAFT.options, ...PAXOS.options, ...PBFT.options, ...QUORUM.options }
 export type OptionName = keyof typeof ALL
-/** The options of all protocols. An option that several protocols have is the same for each. */
+/** The options of all protocols. An option that several protocols have is the same for each, but for its default: see `optionOf`. */
 export const OPTIONS: Readonly<Record<OptionName, OptionDescription>> = ALL
 export const OPTION_NAMES = Object.keys(OPTIONS) as readonly OptionName[]
 /** Values of options; an option that is left out has its default. */
 export type ProtocolOptions = Partial<ValuesOf<typeof ALL>>
 
 export const optionNames = (protocol: ProtocolName): readonly OptionName[] => OPTION_NAMES.filter((name) => name in PROTOCOLS[protocol].options)
+
+export const optionOf = (protocol: ProtocolName, name: OptionName): OptionDescription => PROTOCOLS[protocol].options[name] ?? OPTIONS[name]
 
 /** Every option of the protocol with its value. */
 export const optionsOf = (protocol: ProtocolName, chosen: ProtocolOptions = {}): ProtocolOptions => withDefaults(PROTOCOLS[protocol].options, chosen)
@@ -30,7 +32,7 @@ export interface OptionChange {
 
 /** The options of the protocol that have another value in `after` than in `before`. Lists are equal if they name the same members in the same order. */
 export function optionChanges(protocol: ProtocolName, before: ProtocolOptions, after: ProtocolOptions): readonly OptionChange[] {
-  const valueOf = (chosen: ProtocolOptions, option: OptionName): OptionValue => chosen[option] ?? OPTIONS[option].default
+  const valueOf = (chosen: ProtocolOptions, option: OptionName): OptionValue => chosen[option] ?? optionOf(protocol, option).default
   return optionNames(protocol).map((option) => ({ option, from: valueOf(before, option), to: valueOf(after, option) })).filter(({ from, to }) => String(from) !== String(to))
 }
 
@@ -52,3 +54,43 @@ export function offersLevel(protocol: ProtocolName, level: Level, options: Proto
 
 /** The levels that such a cluster gives, the strongest first. */
 export const levelsOf = (protocol: ProtocolName, options: ProtocolOptions, members: number): readonly Level[] => LEVELS.filter((level) => offersLevel(protocol, level, options, members).ok)
+
+export const hasConfigurationGroup = (protocol: ProtocolName): boolean => PROTOCOLS[protocol].configurationGroup === true
+
+/** What a cluster is made of. `nodes` hold the data; `witnesses` only vote in the configuration group. */
+export interface Shape {
+  readonly protocol: ProtocolName
+  readonly nodes: number
+  readonly witnesses?: number | undefined
+  readonly options?: ProtocolOptions | undefined
+}
+
+const FOUNDERS_MAX = 7
+export const witnessesMax = ({ protocol, nodes }: Shape): number => (hasConfigurationGroup(protocol) ? Math.max(0, FOUNDERS_MAX - nodes) : 0)
+
+/** True for an option that counts members. Its value 0 stands for a majority. */
+export const countsMembers = (option: OptionDescription): boolean => option.kind === 'number' && option.unit === 'members'
+
+/** Refuses settings that cannot work, and names the valid range. */
+export function checkShape(shape: Shape): Result<undefined, 'invalid-input'> {
+  const { protocol, nodes, witnesses = 0, options = {} } = shape
+  const { title } = PROTOCOLS[protocol]
+  if (witnesses !== 0 && !hasConfigurationGroup(protocol)) {
+    return fail('invalid-input', `A ${title} cluster is created without witnesses.`, `Leave them out, or choose ${PROTOCOL_NAMES.filter(hasConfigurationGroup).join(' or ')}.`)
+  }
+  if (!Number.isInteger(witnesses) || witnesses < 0 || witnesses > witnessesMax(shape)) {
+    return fail('invalid-input', `A cluster of ${nodes} cannot have this number of witnesses.`, `Give witnesses a number from 0 to ${witnessesMax(shape)}.`)
+  }
+  const over = optionNames(protocol).find((name) => countsMembers(OPTIONS[name]) && Number(options[name]) > nodes)
+  if (over === undefined) return ok()
+  const { notation } = OPTIONS[over]
+  return fail('invalid-input', `A cluster of ${nodes} cannot ${notation} at ${String(options[over])} members.`, `Give ${notation} a number from 1 to ${nodes}.`)
+}
+
+/** How many members may fail while writes go on. With a configuration group they fail one after the other. */
+export function toleratedBy({ protocol, nodes, witnesses = 0, options }: Shape): number {
+  const { mayLie, leaderless } = PROTOCOLS[protocol]
+  if (leaderless !== true) return Math.min(nodes - 1, Math.floor((nodes + witnesses - 1) / (mayLie ? 3 : 2)))
+  const { read = 1, write = 1 } = optionsOf(protocol, options)
+  return Math.max(0, nodes - Math.max(...[read, write].map((count) => count || Math.floor(nodes / 2) + 1)))
+}

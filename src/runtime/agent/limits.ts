@@ -18,6 +18,8 @@ export const AGENT_PROCESS_LIMITS = {
   diskFreeBytesMin: 64 * 1024 * 1024,
   /** A proof that another member broke the protocol is an alarm for this long. */
   accusationMs: 15_000,
+  /** A frame of a group that does not run here is an alarm for this long. */
+  unknownGroupAlarmMs: 60_000,
   requestsPerClientMax: 16_384,
   /** How often whoever leads looks for sessions that nobody used for their time to live. */
   sessionSweepMs: 5_000,

@@ -1,7 +1,7 @@
 /** The entry of a node process. The first message decides whether it is a node or a load generator. */
 import { AssertionError, unreachable, type Failure } from '../../core/base'
-import type { Control, ControlOutcome } from '../../core/machine'
-import { parseToAgent, type AgentFailureCode, type Behaviour, type LinkRule, type LoadStart, type NodeStart, type PeerAddress, type ToAgent } from '../../contract/agent'
+import type { ControlOutcome } from '../../core/machine'
+import { parseToAgent, type AgentFailureCode, type Behaviour, type GroupControl, type LinkRule, type LoadStart, type NodeStart, type PeerAddress, type ToAgent } from '../../contract/agent'
 import { commandSigner, readPrivateKey } from '../signer'
 import { readCredentials } from '../trust'
 import { openConsoleChannel } from './console-channel'
@@ -76,7 +76,7 @@ function receive(message: ToAgent): void {
       else if (role.kind === 'load') role.load.setMembers(addresses)
       return
     case 'control':
-      askNode(message.id, message.control)
+      askNode(message.id, message)
       return
     case 'load-settings':
       if (role.kind === 'load') role.load.adjust(message.settings)
@@ -88,7 +88,7 @@ function receive(message: ToAgent): void {
   }
 }
 
-function askNode(id: number, request: Control): void {
+function askNode(id: number, request: GroupControl): void {
   const answer = (outcome: ControlOutcome): void => { channel.send({ kind: 'control-outcome', id, outcome }) }
   if (role.kind === 'node') role.node.control(request, answer)
   else answer({ kind: 'not-leader', leaderId: null })

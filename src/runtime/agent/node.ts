@@ -1,25 +1,27 @@
-/** One node: log, transport, driver and state machine put together. */
+/** One node: logs, transport, groups and state machine put together. */
 import { fail, ok, type Failure, type Result } from '../../core/base'
-import { lineageOf, type Control, type ControlOutcome, type MachineEvent } from '../../core/machine'
+import { lineageOf, type ControlOutcome, type MachineEvent } from '../../core/machine'
 import type { Alarm } from '../../core/observation'
 import { PROTOCOLS } from '../../core/protocols'
 import { openSessions, ReplicatedMachine, Revocable, type StateMachine } from '../../core/statemachine'
-import { AGENT_LIMITS, type AgentFailureCode, type Behaviour, type FromAgent, type LinkRule, type NodeStart, type PeerAddress } from '../../contract/agent'
-import { openWal } from '../disk'
-import { Driver, type DriverOptions } from '../driver'
-import type { Log, RecoveredRecord } from '../ports'
-import { ownCommand, systemRandom } from '../signer'
+import { type AgentFailureCode, type Behaviour, type FromAgent, type GroupControl, type LinkRule, type NodeStart, type PeerAddress } from '../../contract/agent'
+import type { Driver, DriverOptions } from '../driver'
+import type { Log } from '../ports'
+import { ownCommand } from '../signer'
 import { TcpTransport } from '../tcp'
 import { readCredentials, type Credentials } from '../trust'
-import type { OpenFailureCode, Wal } from '../wal'
+import type { OpenFailureCode } from '../wal'
 import { Accusations } from './accusations'
 import { allAddresses } from './addresses'
 import { DiskWatch } from './disk-watch'
+import { GROUP, Groups } from './groups'
 import { toldBy } from './lies'
 import { AGENT_PROCESS_LIMITS } from './limits'
+import { closeLogs, openLogs, type Logs } from './logs'
 import { Observer } from './observe'
-import { claimOf, limitsOf, protocolOf, type ChosenProtocol } from './protocol'
-import { serveClient } from './requests'
+import { openGroups } from './open-groups'
+import { protocolOf, type ChosenProtocol } from './protocol'
+import { serveClient, turnAway } from './requests'
 import { SessionExpiry } from './session-expiry'
 import { SignedCommands } from './signed-commands'
 import { createTicker, type Ticker } from './ticker'
@@ -37,7 +39,7 @@ export interface RunningNode {
   trust(nodeId: string): void
   /** Where the members are now. */
   setAddresses(addresses: readonly PeerAddress[]): void
-  control(request: Control, done: (outcome: ControlOutcome) => void): void
+  control(request: GroupControl, done: (outcome: ControlOutcome) => void): void
   /** Answers what waits, flushes, and gives everything back. */
   stop(stopped: () => void): void
 }
@@ -61,30 +63,27 @@ const agentFailure = (error: Failure<OpenFailureCode>, sentence: (message: strin
 })
 
 export async function startNode(start: NodeStart, rules: readonly LinkRule[], host: NodeHost): Promise<Result<RunningNode, AgentFailureCode>> {
-  const { clusterId, nodeId, directory } = start
-  const onProgress = progressTeller(() => { host.send({ kind: 'progress' }) })
-  const opened = await openWal({ directory, identity: { clusterId, nodeId }, hasLived: start.hasLived, nowMs, onProgress })
+  const opened = await openLogs(start, nowMs, () => { host.send({ kind: 'progress' }) })
   if (!opened.ok) return { ok: false, error: agentFailure(opened.error, (message) => `The node did not start: ${message}`) }
-  const { wal, recovered, tornBytes } = opened.value
+  const logs = opened.value
   const log = (level: 'info' | 'warn' | 'error') => (text: string): void => { host.send({ kind: 'log', level, text }) }
-  if (tornBytes > 0) log('info')('The last write of the log had not been finished when the node ended; it was never acknowledged and was removed.')
+  if ([...logs.values()].some(({ tornBytes }) => tornBytes > 0)) log('info')('The last write of the log had not been finished when the node ended; it was never acknowledged and was removed.')
+  const groups = new Groups(nowMs)
   const refused = async (error: Failure<AgentFailureCode>): Promise<Result<RunningNode, AgentFailureCode>> => {
-    await new Promise<void>((resolve) => { wal.close(resolve) })
+    // A turn may be due.
+    groups.stop()
+    await closeLogs(logs.values())
     return { ok: false, error }
   }
   const credentials = credentialsOf(start)
   if (!credentials.ok) return refused(credentials.error)
   const chosen = protocolOf(start)
   if (!chosen.ok) return refused({ ...chosen.error, message: `The node did not start: ${chosen.error.message}` })
-  const node = assemble({ start, credentials: credentials.value, chosen: chosen.value, wal, recovered: telling(recovered, onProgress), host, log: { info: log('info'), warn: log('warn'), error: log('error') } })
+  const node = assemble({ start, credentials: credentials.value, chosen: chosen.value, logs, groups, host, log: { info: log('info'), warn: log('warn'), error: log('error') } })
   if (!node.ok) return refused(agentFailure(node.error, (message) => `The node did not start: ${message}`))
   node.value.transport.setRules(rules)
   const listening = await node.value.transport.start()
-  if (!listening.ok) {
-    // Its log is about to be closed, and a turn may be due.
-    node.value.driver.stop()
-    return refused({ ...listening.error, message: `The node did not start: ${listening.error.message}` })
-  }
+  if (!listening.ok) return refused({ ...listening.error, message: `The node did not start: ${listening.error.message}` })
   return ok(run(start, node.value, listening.value, host.send))
 }
 
@@ -95,38 +94,20 @@ function credentialsOf({ credentialsFile, nodeId, clusterId }: NodeStart): Resul
   return fail('bad-start', `The node did not start: it cannot prove who it is: ${why}`, 'Stop the cluster and start it again: missing keys are made then.')
 }
 
-/** The console waits as long as it hears this. */
-function progressTeller(tell: () => void): () => void {
-  let toldAtMs = nowMs()
-  return () => {
-    if (nowMs() - toldAtMs < AGENT_LIMITS.progressEveryMs) return
-    toldAtMs = nowMs()
-    tell()
-  }
-}
-
-function* telling(records: Iterable<RecoveredRecord>, onProgress: () => void): Generator<RecoveredRecord> {
-  for (const record of records) {
-    onProgress()
-    yield record
-  }
-}
-
 interface Parts {
   readonly start: NodeStart
   readonly credentials: Credentials
   readonly chosen: ChosenProtocol
-  readonly wal: Wal
-  readonly recovered: Iterable<RecoveredRecord>
+  readonly logs: Logs
+  readonly groups: Groups
   readonly host: NodeHost
   readonly log: Log
 }
 
 interface Assembled {
-  readonly driver: Driver
+  readonly groups: Groups
   readonly ticker: Ticker
   readonly transport: TcpTransport
-  readonly wal: Wal
   readonly meter: VitalsMeter
   readonly accusations: Accusations
   /** That this node has lost data, where its leader knows it. */
@@ -138,35 +119,29 @@ interface Assembled {
   readonly recoveredEntries: number
 }
 
-function assemble({ start, credentials, chosen, wal, recovered, host, log }: Parts): Result<Assembled, 'corrupt'> {
+function assemble({ start, credentials, chosen, logs, groups, host, log }: Parts): Result<Assembled, 'corrupt'> {
   let clients = 0
-  let stopped = false
   let behaviour: Behaviour = 'honest'
   let told: readonly PeerAddress[] = start.members
   let addresses: readonly PeerAddress[] = told
   const accusations = new Accusations(nowMs, start.proofs)
   const losses: Alarm[] = []
-  const meter = new VitalsMeter({ wal, certificateEndsAtMs: Date.parse(credentials.certificate.validTo), nowMs })
-  const ticker = tickerOf(start, () => { driver.tick() })
+  const ticker = tickerOf(start, () => { groups.tick() })
   const onTime = forInput(start, ticker, () => driver)
   const transport: TcpTransport = new TcpTransport({
     credentials, protocol: start.protocol, clientsMustKnow: PROTOCOLS[start.protocol].mayLie, listen: start.listen,
     members: addresses, nowMs, random: Math.random, log,
-    onFrame: (from, frame) => { if (!stopped) onTime().receive(from, frame) },
-    onClient: (connection) => serveClient(connection, {
-      driver: onTime, meter, look: (query) => stateMachine.query(query), addressOf: (nodeId) => addresses.find((each) => each.nodeId === nodeId), told: (reply) => toldBy(behaviour, reply),
+    onFrame: (from, frame, group) => {
+      onTime()
+      groups.receive(from, frame, group)
+    },
+    onClient: (connection) => (!logs.has(GROUP.data) ? turnAway(connection) : serveClient(connection, {
+      driver: onTime, meter, look: (query) => driver.state.query(query), addressOf: (nodeId) => addresses.find((each) => each.nodeId === nodeId), told: (reply) => toldBy(behaviour, reply),
       onClients: (change) => { clients += change }, accepts: (command) => chosen.commands?.isSigned(command) ?? true,
-    }),
+    })),
   })
-  const endTurn = (): void => {
-    if (stopped) return
-    driver.flush()
-    // Frames first: other members work on them while this one's disk is busy.
-    transport.flush()
-    wal.flush()
-  }
   const readdress = (): void => {
-    addresses = allAddresses(told, driver.machine.members)
+    addresses = allAddresses(told, groups.all.flatMap((each) => each.driver.machine.members))
     transport.setMembers(addresses)
   }
   const changed = rateLimited(() => { host.send({ kind: 'changed' }) })
@@ -181,23 +156,20 @@ function assemble({ start, credentials, chosen, wal, recovered, host, log }: Par
     changed()
   }
   const stateMachine = stateMachineOf(start, chosen)
-  const opened = Driver.open({
-    protocol: chosen.protocol, groupId: start.clusterId, nodeId: start.nodeId, members: start.members.map(claimOf), timing: start.timing,
-    random: systemRandom, storage: wal, transport, stateMachine, recovered,
-    limits: limitsOf(start.options), ...levelsOf(start, host),
-    requestFlush: () => { setImmediate(endTurn) },
-    onEvent,
+  const opened = openGroups(groups, {
+    start, logs, transport, data: { protocol: chosen.protocol, stateMachine, ...levelsOf(start, host) }, onEvent,
     onStopped: (failure) => {
-      stopped = true
+      groups.stop()
       transport.flush()
       host.onFailed(agentFailure(failure, (message) => `The node stopped because its log cannot be kept: ${message}`))
     },
   })
   if (!opened.ok) return opened
-  const driver: Driver = opened.value
+  const { driver, wal } = groups.main
+  const meter = new VitalsMeter({ wal, certificateEndsAtMs: Date.parse(credentials.certificate.validTo), nowMs })
   readdress()
   return ok({
-    driver, ticker, transport, wal, meter, stateMachine, accusations, losses, clients: () => clients, recoveredEntries: driver.status().lastIndex,
+    groups, ticker, transport, meter, stateMachine, accusations, losses, clients: () => clients, recoveredEntries: driver.status().lastIndex,
     behave: (next) => {
       behaviour = next
       chosen.behave(next)
@@ -238,12 +210,13 @@ function forInput({ options }: NodeStart, ticker: Ticker, driver: () => Driver):
 }
 
 function run(start: NodeStart, node: Assembled, port: number, send: NodeHost['send']): RunningNode {
-  const { driver, ticker, transport, wal, meter, stateMachine, accusations, losses, clients, behave, setAddresses, recoveredEntries } = node
+  const { groups, ticker, transport, meter, stateMachine, accusations, losses, clients, behave, setAddresses, recoveredEntries } = node
+  const { driver } = groups.main
   const disk = new DiskWatch(start.directory)
   const expiry = new SessionExpiry({ driver, sessions: () => openSessions(stateMachine), wrap: start.keys?.clientKey === undefined ? (command) => command : ownCommand, nowMs })
   const observer = new Observer({
     clusterId: start.clusterId, nodeId: start.nodeId, endpoint: `${start.listen.host}:${port}`,
-    driver, transport, wal, meter, clients, alarms: () => [...disk.alarms(), ...losses, ...accusations.alarms()], nowMs, send,
+    groups, transport, meter, clients, alarms: () => [...disk.alarms(), ...losses, ...accusations.alarms()], nowMs, send,
   })
   ticker.start()
   expiry.start()
@@ -252,13 +225,17 @@ function run(start: NodeStart, node: Assembled, port: number, send: NodeHost['se
     observe: (id) => { observer.answer(id) },
     setRules: (rules) => { transport.setRules(rules) },
     trust: (nodeId) => { accusations.trust(nodeId) },
-    control: (request, done) => { driver.control(request, done) },
+    control: ({ control, group }, done) => {
+      const asked = groups.get(GROUP[group ?? 'data'])
+      if (asked) asked.driver.control(control, done)
+      else done({ kind: 'not-leader', leaderId: null })
+    },
     stop: (stopped) => {
       ticker.stop()
       expiry.stop()
       disk.close()
-      driver.stop()
-      transport.close(() => { wal.close(stopped) })
+      groups.stop()
+      transport.close(() => { void closeLogs(groups.all).then(stopped) })
     },
   }
 }

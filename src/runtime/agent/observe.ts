@@ -2,9 +2,9 @@
 import type { FromAgent } from '../../contract/agent'
 import { EPOCH_END } from '../../core/machine'
 import { unknown, type Alarm, type LinkObservation, type NodeObservation } from '../../core/observation'
-import type { Driver, PeerTraffic } from '../driver'
+import type { PeerTraffic } from '../driver'
 import type { TcpTransport } from '../tcp'
-import type { Wal } from '../wal'
+import { GROUP, type Groups } from './groups'
 import { AGENT_PROCESS_LIMITS } from './limits'
 import { VERSION } from './version'
 import type { VitalsMeter } from './vitals'
@@ -13,9 +13,8 @@ export interface Observed {
   readonly clusterId: string
   readonly nodeId: string
   readonly endpoint: string
-  readonly driver: Driver
+  readonly groups: Groups
   readonly transport: TcpTransport
-  readonly wal: Wal
   readonly meter: VitalsMeter
   readonly alarms: () => readonly Alarm[]
   readonly clients: () => number
@@ -28,6 +27,8 @@ const TERMS_USED_UP: Alarm = {
 }
 
 type Counts = Readonly<Record<string, number>>
+
+const sum = (bytes: readonly number[]): bigint => BigInt(bytes.reduce((all, each) => all + each, 0))
 
 /** Keeps what the last observation counted, for rates. */
 export class Observer {
@@ -47,17 +48,18 @@ export class Observer {
 
   /** The console knows where and when it asked, and fills in atMs, rttMs and source. */
   private observe(): NodeObservation {
-    const { clusterId, nodeId, endpoint, driver, wal, meter } = this.observed
+    const { clusterId, nodeId, endpoint, groups, meter } = this.observed
+    const { driver } = groups.main
     const { taken, installed } = driver.statistics().snapshots
     return {
       clusterId, nodeId, name: nodeId, atMs: Date.now(), rttMs: unknown('not-measured'),
       source: { endpoint, path: 'process' },
       reachability: 'ok',
-      groups: [driver.describe()],
+      groups: groups.all.map(({ runner }) => runner.describe()),
       links: this.links(),
-      alarms: [...this.observed.alarms(), ...driver.machine.alarms?.() ?? [], ...(driver.status().term > EPOCH_END ? [TERMS_USED_UP] : [])],
+      alarms: [...this.observed.alarms(), ...groups.alarms(), ...driver.machine.alarms?.() ?? [], ...(driver.status().term > EPOCH_END ? [TERMS_USED_UP] : [])],
       version: VERSION,
-      storage: { usedBytes: BigInt(wal.bytesUsed()), inUseBytes: BigInt(wal.bytesInUse()), quotaBytes: unknown('not-supported') },
+      storage: { usedBytes: sum(groups.all.map(({ wal }) => wal.bytesUsed())), inUseBytes: sum(groups.all.map(({ wal }) => wal.bytesInUse())), quotaBytes: unknown('not-supported') },
       vitals: meter.read(driver.machine.status().leaderId, taken + installed),
       extras: this.extras(),
     }
@@ -81,7 +83,7 @@ export class Observer {
     if (seconds * 1000 < AGENT_PROCESS_LIMITS.rateWindowMs) return
     const rates = new Map<string, Counts>()
     const counts = new Map<string, Counts>()
-    for (const [peerId, { sent }] of Object.entries(this.observed.driver.statistics().peers)) {
+    for (const [peerId, { sent }] of Object.entries(this.observed.groups.main.driver.statistics().peers)) {
       const before = this.counted.get(peerId) ?? {}
       counts.set(peerId, { ...sent })
       rates.set(peerId, Object.fromEntries(Object.entries(sent).map(([kind, count]) => [kind, (count - (before[kind] ?? 0)) / seconds])))
@@ -92,8 +94,9 @@ export class Observer {
   }
 
   private extras(): NodeObservation['extras'] {
-    const { driver, wal, clients } = this.observed
-    const { proposals, reads, entriesApplied, tentative, snapshots, peers } = driver.statistics()
+    const { groups, clients } = this.observed
+    const { driver, wal } = groups.main
+    const { proposals, reads, entriesApplied, tentative, snapshots } = driver.statistics()
     const { stateHash, lastTerm, highestTerm } = driver.status()
     const disk = wal.statistics()
     const measured = { fsyncP50Ms: disk.flushP50Ms, fsyncP99Ms: disk.flushP99Ms, recordsPerFsync: disk.recordsPerFlush }
@@ -103,13 +106,14 @@ export class Observer {
       fsyncs: disk.flushes,
       entriesApplied,
       ...(tentative.confirmed + tentative.undone > 0 ? { tentativeConfirmed: tentative.confirmed, tentativeUndone: tentative.undone } : {}),
-      ...refusedFrames(Object.values(peers)),
+      ...refusedFrames(groups.all.flatMap((each) => Object.values(each.driver.statistics().peers))),
+      ...(groups.unknownFrames > 0 && { 'framesRefused.unknown-group': groups.unknownFrames }),
       proposalsWaiting: proposals.waiting,
       readsWaiting: reads.waiting,
       clients: clients(),
       // Connections whose other end did not prove that it belongs to the cluster.
       strangersRefused: this.observed.transport.strangers,
-      appliedHash: stateHash,
+      ...(groups.get(GROUP.data) && { appliedHash: stateHash }),
       // With the end of the log, which of two logs holds more: where a majority is lost, that decides who goes on.
       ...(lastTerm === undefined ? {} : { lastTerm }),
       ...(highestTerm === undefined ? {} : { highestTerm }),

@@ -78,3 +78,14 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
     onClose: () => { host.onClients(-1) },
   }
 }
+
+/** A member that only votes on who belongs sends every client away: clients never reach the configuration group. */
+export const turnAway = (connection: ClientConnection): ClientHandlers => ({
+  onFrame: (frame) => {
+    const request = decodeRequest(frame)
+    if (request === undefined) return connection.close()
+    const { id, kind } = request
+    connection.send(encodeReply(kind === 'read-at' || kind === 'look' ? { code: 'no-data', id } : { code: 'not-leader', id, leaderId: '', host: '', port: 0 }))
+  },
+  onClose: () => { /* nothing was kept */ },
+})

@@ -11,7 +11,7 @@ import type { DriverLimits } from './limits'
 import type { DriverOptions } from './types'
 
 export interface ConfigurationGroupOptions extends Omit<DriverOptions, 'protocol' | 'stateMachine' | 'groupId' | 'levels' | 'onApply' | 'onRestored'> {
-  /** The keys of the groups that this member runs; none on a witness. */
+  /** The keys of the groups that this member is told of. */
   readonly keys: readonly string[]
   /** Called from `flush` after each decision, also after a restart. The value may be out of date, or the same as before. */
   readonly told: (key: string, configuration: Uint8Array) => void
@@ -20,28 +20,30 @@ export interface ConfigurationGroupOptions extends Omit<DriverOptions, 'protocol
 interface Request {
   readonly expected: Uint8Array | null
   readonly next: Uint8Array
-  readonly untilTick: number
-  /** The term in which a leader last got it; null if it has to be sent. */
-  sentInTerm: number | null
 }
 
-/** A request outlasts this many election timeouts. After that the machine asks again, if it still wants the change. */
-const REQUEST_ELECTIONS = 3
+/** A read and then a swap, under way for one key. */
+interface Attempt {
+  /** The newest one. */
+  request: Request
+  readonly term: number
+  readonly untilTick: number
+}
+
 const LIMITS: Partial<DriverLimits> = { snapshotAfterEntries: 1_000, trailingEntriesMax: 100, proposalsWaitingMax: 256 }
 
 export class ConfigurationGroup {
   /** Takes frames, controls and `stop`. Ticks and flushes go through this class. */
   readonly driver: Driver
   readonly #options: ConfigurationGroupOptions
-  /** The newest request for each key. */
-  readonly #requests = new Map<string, Request>()
+  readonly #attempts = new Map<string, Attempt>()
   #ticks = 0
   #toldIndex = 0
 
   /** All voters keep the configurations and may lead, also the witnesses of the cluster. */
   static open(options: ConfigurationGroupOptions): Result<ConfigurationGroup, 'corrupt'> {
     const opened = Driver.open({
-      ...options, groupId: 'configuration', protocol: raftProtocol({ forwardProposals: true }), stateMachine: new ReplicatedMachine(),
+      ...options, groupId: 'configuration', protocol: raftProtocol({ forwardProposals: true, followerReads: true }), stateMachine: new ReplicatedMachine(),
       members: options.members.map(({ witness: _, ...member }) => member), limits: { ...LIMITS, ...options.limits },
     })
     return opened.ok ? ok(new ConfigurationGroup(opened.value, options)) : opened
@@ -52,20 +54,35 @@ export class ConfigurationGroup {
     this.#options = options
   }
 
-  /** Asks for `next` if the key holds `expected` (null: nothing yet). The request may be lost, or take effect much later. */
+  /**
+   * Asks for `next` if the key holds `expected` (null: nothing yet). The request may be lost or late; the machine repeats it while it wants the change.
+   * A strong read comes first: a member that is cut off would leave out all others, and that wish must not wait in a log until the partition heals.
+   */
   propose(key: string, expected: Uint8Array | null, next: Uint8Array): void {
-    this.#requests.set(key, { expected, next, untilTick: this.#ticks + REQUEST_ELECTIONS * this.#options.timing.electionTicks, sentInTerm: null })
-    this.#send()
+    const { term } = this.driver.machine.status()
+    const earlier = this.#attempts.get(key)
+    // A new leader is asked at once: the member that is to be left out may have been the last one.
+    if (earlier?.term === term) {
+      earlier.request = { expected, next }
+      return
+    }
+    const attempt = { request: { expected, next }, term, untilTick: this.#ticks + this.#options.timing.electionTicks }
+    const isCurrent = (): boolean => this.#attempts.get(key) === attempt
+    const end = (): void => { if (isCurrent()) this.#attempts.delete(key) }
+    this.#attempts.set(key, attempt)
+    this.driver.read(encodeQuery({ kind: 'get', key }), ({ kind }) => {
+      if (kind === 'answered' && isCurrent()) this.driver.propose(this.#commandOf(key, attempt.request), end)
+      else end()
+    })
   }
 
   tick(): void {
     this.#ticks++
-    for (const [key, { untilTick }] of this.#requests) if (this.#ticks > untilTick) this.#requests.delete(key)
+    for (const [key, { untilTick }] of this.#attempts) if (this.#ticks > untilTick) this.#attempts.delete(key)
     this.driver.tick()
   }
 
   flush(): void {
-    this.#send()
     this.driver.flush()
     const { appliedIndex } = this.driver.machine.status()
     if (appliedIndex === this.#toldIndex) return
@@ -78,18 +95,6 @@ export class ConfigurationGroup {
 
   describe(): GroupObservation {
     return { ...this.driver.describe(), purpose: 'configuration' }
-  }
-
-  /** Each new leader gets the requests at once: the member that is to be left out may have been the last leader. */
-  #send(): void {
-    const { leaderId, term } = this.driver.machine.status()
-    for (const [key, request] of leaderId === null ? [] : this.#requests) {
-      if (request.sentInTerm === term) continue
-      request.sentInTerm = term
-      this.driver.propose(this.#commandOf(key, request), ({ kind }) => {
-        if (kind === 'applied' && this.#requests.get(key) === request) this.#requests.delete(key)
-      })
-    }
   }
 
   /** A copy does no harm: a key never holds the same configuration twice. */

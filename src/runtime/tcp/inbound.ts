@@ -1,10 +1,11 @@
 /** What becomes of a connection that was let in: a peer's frames, or a client's. */
 import type { Socket } from 'node:net'
+import { ByteReader } from '../../core/base'
 import type { Hello, Refusal } from '../../core/wire'
 import type { Admitted } from '../trust'
 import type { Clients } from './clients'
 import { TCP_LIMITS } from './limits'
-import { HEAD_DATA, HEAD_PING, HEAD_PONG, type Link } from './link'
+import { HEAD_DATA, HEAD_GROUP, HEAD_PING, HEAD_PONG, type Link } from './link'
 import { Outbox } from './outbox'
 import type { ClientConnection, TcpOptions } from './types'
 
@@ -32,10 +33,16 @@ function admitPeer(peerId: string, socket: Socket, host: InboundHost): Admitted 
   host.peers.get(peerId)?.destroy()
   host.peers.set(peerId, socket)
   host.linkTo(peerId)?.peerAppeared()
+  const onGroupFrame = (reader: ByteReader): void => {
+    const group = reader.varint()
+    if (reader.failed) socket.destroy()
+    else host.onFrame(peerId, reader.raw(reader.left), group)
+  }
   const onFrame = (frame: Uint8Array): void => {
     const link = host.linkTo(peerId)
     link?.heardFrom()
-    if (frame[0] === HEAD_DATA) host.onFrame(peerId, frame.subarray(1))
+    if (frame[0] === HEAD_DATA) host.onFrame(peerId, frame.subarray(1), 0)
+    else if (frame[0] === HEAD_GROUP) onGroupFrame(new ByteReader(frame, 1))
     else if (frame[0] === HEAD_PING) link?.sendOver(outbox, HEAD_PONG, frame.subarray(1))
     else socket.destroy()
   }

@@ -1,11 +1,11 @@
 import type { Socket } from 'node:net'
-import type { Result } from '../../core/base'
+import { ByteWriter, type Result } from '../../core/base'
 import type { LinkStatistics, Transport } from '../ports'
 import { Entrance } from '../trust'
 import { Clients } from './clients'
 import { admit, refusalOf, type InboundHost } from './inbound'
 import { TCP_LIMITS } from './limits'
-import { HEAD_DATA, Link, type LinkHost } from './link'
+import { HEAD_DATA, HEAD_GROUP, Link, type LinkHost } from './link'
 import type { Outbox } from './outbox'
 import type { OutgoingRule, TcpMember, TcpOptions } from './types'
 
@@ -54,6 +54,14 @@ export class TcpTransport implements Transport {
 
   send(to: string, frame: Uint8Array): void {
     this.links.get(to)?.send(HEAD_DATA, frame)
+  }
+
+  /** The same links for the frames of one group. `send` is that of group 0. */
+  of(group: number): Transport {
+    return group === 0 ? this : {
+      send: (to, frame) => { this.links.get(to)?.send(HEAD_GROUP, new ByteWriter().varint(group).raw(frame).bytes) },
+      statistics: () => this.statistics(),
+    }
   }
 
   /** Whom to dial and to let in from now on. A link whose peer is where it was is left alone; one that is not wanted any more is closed. */

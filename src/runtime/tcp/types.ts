@@ -37,7 +37,7 @@ export interface TcpOptions {
   /** This member's own. */
   readonly credentials: Credentials
   readonly listen: { readonly host: string; readonly port: number }
-  /** The consensus protocol of the group. Who speaks another is refused. */
+  /** The kind of the cluster, whatever groups it has. Who speaks another is refused. */
   readonly protocol: string
   /** True where one member's answer decides nothing, so that a client has to know the protocol. */
   readonly clientsMustKnow: boolean
@@ -47,7 +47,7 @@ export interface TcpOptions {
   /** A float in [0, 1): jitter and loss. */
   readonly random: () => number
   readonly log: Log
-  /** A frame from a peer. Views of it may be kept. */
-  readonly onFrame: (from: string, frame: Uint8Array) => void
+  /** A frame from a peer, for one of the groups. Views of it may be kept. */
+  readonly onFrame: (from: string, frame: Uint8Array, group: number) => void
   readonly onClient: (connection: ClientConnection) => ClientHandlers
 }

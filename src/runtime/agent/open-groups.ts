@@ -1,0 +1,53 @@
+/** Opens the groups of a node on their logs, and connects the data group with the configuration group. */
+import { ok, type Result } from '../../core/base'
+import { hasConfigurationGroup } from '../../core/protocols'
+import type { NodeStart } from '../../contract/agent'
+import { ConfigurationGroup, Driver, type DriverOptions } from '../driver'
+import { systemRandom } from '../signer'
+import type { TcpTransport } from '../tcp'
+import type { OpenedWal } from '../wal'
+import { GROUP, type Groups } from './groups'
+import type { Logs } from './logs'
+import { claimOf, limitsOf } from './protocol'
+
+interface Parts extends Pick<DriverOptions, 'onEvent' | 'onStopped'> {
+  readonly start: NodeStart
+  readonly logs: Logs
+  readonly transport: TcpTransport
+  readonly data: Pick<DriverOptions, 'protocol' | 'stateMachine' | 'levels'>
+}
+
+/** The key of the data group in the configuration group. */
+const KEY = `group/${GROUP.data}`
+
+export function openGroups(groups: Groups, { start, logs, transport, data, ...listeners }: Parts): Result<undefined, 'corrupt'> {
+  const members = start.members.map(claimOf)
+  const shared = (number: number, { wal, recovered }: OpenedWal) => {
+    const endTurn = (): void => {
+      if (groups.isStopped) return
+      groups.get(number)?.runner.flush()
+      // Frames first: other members work on them while this one's disk is busy.
+      transport.flush()
+      wal.flush()
+    }
+    return { ...listeners, nodeId: start.nodeId, timing: start.timing, random: systemRandom, storage: wal, recovered, transport: transport.of(number), requestFlush: () => { setImmediate(endTurn) } }
+  }
+  const [dataLog, configurationLog] = [logs.get(GROUP.data), logs.get(GROUP.configuration)]
+  let configuration: ConfigurationGroup | null = null
+  if (dataLog) {
+    const opened = Driver.open({
+      ...shared(GROUP.data, dataLog), ...data, groupId: start.clusterId, limits: limitsOf(start.options), wallMs: Date.now,
+      members: hasConfigurationGroup(start.protocol) ? members.filter(({ witness }) => witness !== true) : members,
+      onReconfigure: ({ expected, next }) => { configuration?.propose(KEY, expected, next) },
+    })
+    if (!opened.ok) return opened
+    groups.add(GROUP.data, { driver: opened.value, runner: opened.value, wal: dataLog.wal })
+  }
+  if (configurationLog) {
+    const opened = ConfigurationGroup.open({ ...shared(GROUP.configuration, configurationLog), members, keys: [KEY], told: (_key, told) => { groups.get(GROUP.data)?.driver.told(told) } })
+    if (!opened.ok) return opened
+    configuration = opened.value
+    groups.add(GROUP.configuration, { driver: configuration.driver, runner: configuration, wal: configurationLog.wal })
+  }
+  return ok()
+}
