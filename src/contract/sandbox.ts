@@ -123,7 +123,7 @@ const hostSchema = v.object({ name: hostText, address: v.exactOptional(hostText)
 
 /**
  * A change of the members. A new node is started by the console. A voter joins as a learner and votes once it has caught up; a learner stays one
- * until it is promoted; a witness (Raft only) votes and acknowledges from the beginning and keeps no data, and cannot become anything else.
+ * until it is promoted; a witness votes and acknowledges from the beginning and keeps no data, and cannot become anything else.
  */
 export const memberChangeSchema = v.variant('kind', [
   v.object({ kind: v.literal('add'), /** Left out: a voter. */ member: v.exactOptional(v.picklist(MEMBER_KINDS)), host: v.exactOptional(hostSchema) }),
@@ -166,6 +166,8 @@ const sshEntries = {
 const newClusterSchema = v.pipe(
   v.object({
     name: clusterName, nodes: v.number(), protocol: v.exactOptional(v.picklist(PROTOCOL_NAMES)), options: v.exactOptional(protocolOptions),
+    /** Further members that only vote in the configuration group. Left out: none. */
+    witnesses: v.exactOptional(v.number()),
     /** The members are dealt out to them in turn. Left out: this machine. */
     hosts: v.exactOptional(v.pipe(v.array(hostSchema), v.minLength(1), v.maxLength(HOSTS_MAX))),
     /** The port of the first member on each host; further members there get the following ports. Left out: any free ports. */

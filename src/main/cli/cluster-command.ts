@@ -1,8 +1,8 @@
 /** `quorate cluster`: makes clusters, and tells how they live and end. */
 import { Command, Option } from 'commander'
 import { PORT_MAX, PORT_MIN } from '../../contract/fields'
-import type { ProtocolName } from '../../core/machine'
-import { OPTION_NAMES, PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
+import type { ProtocolDescription, ProtocolName } from '../../core/machine'
+import { checkShape, OPTION_NAMES, PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
 import { EXIT_CODES_HELP } from './exit-codes'
 import { dataOption, faultCommand, type Finish } from './fault-command'
 import { memberCommands } from './member-command'
@@ -28,6 +28,7 @@ interface Given extends CommonOptions {
 interface GivenForNew extends Given, GivenProtocolOptions {
   readonly protocol: ProtocolName
   readonly nodes?: string
+  readonly witnesses?: string
   readonly name?: string
   readonly hosts?: string
   readonly port?: string
@@ -37,14 +38,23 @@ function upCommand(options: ClusterCommandOptions, finish: Finish): Command {
   const command = new Command('up').alias('create')
     .description('make a cluster, or start the one of that name; for a local cluster a console runs here until Ctrl-C, unless one runs already')
     .argument('[name]', `name of the cluster (default: "${LOCAL_CLUSTER}")`)
-    .addOption(new Option('--protocol <protocol>', 'what the nodes agree by').choices(PROTOCOL_NAMES).default('raft'))
+    .addOption(new Option('--protocol <protocol>', 'how the nodes replicate').choices(PROTOCOL_NAMES).default('raft'))
     .option('--hosts <list>', 'run it on these hosts of your SSH configuration, where it needs no console; db2=10.0.0.5 names the address that hosts use among themselves')
     .option('--port <port>', 'the port of the member on each host, also of later members; further members on a host get the following ports (default: any free ports)')
-    .addOption(new Option('--nodes <count>', 'how many nodes (default: 3; 4 for pbft)').choices(NODE_COUNTS.map(String)))
+    .addOption(new Option('--nodes <count>', 'how many nodes hold the data (default: 3; 4 for pbft)').choices(NODE_COUNTS.map(String)))
+    .option('--witnesses <count>', 'primary-backup, chain: further members that only vote on who belongs (default: 0)')
     .option('--name <name>', 'the same, by an option')
   for (const name of OPTION_NAMES) command.addOption(flagOf(name))
   return withCommonOptions(command).addOption(dataOption(options.dataDirectory))
     .action(async (named: string | undefined, given: GivenForNew) => { finish(inForm(await create(named, given, options), given.json)) })
+}
+
+const countIn = (text: string): number => (/^\d+$/.test(text) ? Number(text) : Number.NaN)
+
+/** One member for each host. Witnesses get hosts of their own if at least the usual number of nodes is left. */
+function nodesOn(hosts: number | undefined, witnesses: number, sizes: ProtocolDescription['sizes']): number {
+  if (hosts === undefined) return sizes[1]
+  return hosts - witnesses >= sizes[1] ? hosts - witnesses : hosts
 }
 
 async function create(named: string | undefined, given: GivenForNew, options: ClusterCommandOptions): Promise<Outcome> {
@@ -52,15 +62,18 @@ async function create(named: string | undefined, given: GivenForNew, options: Cl
   if (named !== undefined && given.name !== undefined && named !== given.name) return failed({ code: 'usage', message: `The cluster is named twice: ${named} and ${given.name}.`, hint: 'Name it once.' })
   const { title, sizes } = PROTOCOLS[protocol]
   const hosts = given.hosts?.split(',').map((each) => hostOf(each.trim()))
-  const nodes = NODE_COUNTS.find((count) => String(count) === given.nodes) ?? hosts?.length ?? sizes[1]
+  const witnesses = countIn(given.witnesses ?? '0')
+  const nodes = given.nodes === undefined ? nodesOn(hosts?.length, witnesses, sizes) : countIn(given.nodes)
   if (!sizes.includes(nodes)) {
     return failed({ code: 'usage', message: `A ${title} cluster cannot have ${String(nodes)} nodes.`, hint: `Give --nodes one of ${sizes.join(', ')}.${hosts === undefined ? '' : ' Hosts may run several of them.'}` })
   }
   const port = given.port === undefined ? null : parseInteger(given.port, PORT_MIN, PORT_MAX, 'port for a member')
   if (port?.ok === false) return failed(port.error)
-  const runWith = parseProtocolOptions(protocol, given)
+  const possible = checkShape({ protocol, nodes, witnesses })
+  if (!possible.ok) return failed({ ...possible.error, code: 'usage' })
+  const runWith = parseProtocolOptions(protocol, given, nodes)
   return runWith.ok ? options.up({
-    dataDirectory: given.data, name: named ?? given.name ?? LOCAL_CLUSTER, nodes, protocol, ...(given.nodes !== undefined && { mustHave: nodes }),
+    dataDirectory: given.data, name: named ?? given.name ?? LOCAL_CLUSTER, nodes, protocol, ...(given.nodes !== undefined && { mustHave: nodes + witnesses }), ...(witnesses > 0 && { witnesses }),
     ...(runWith.value !== null && { options: runWith.value }), ...(hosts && { hosts }), ...(port && { port: port.value }), ...sshOptions(given),
   }) : failed(runWith.error)
 }
@@ -93,6 +106,8 @@ Examples:
   $ quorate cluster up demo --nodes 5
   $ quorate cluster create generals --protocol pbft
   $ quorate cluster create hasty --protocol pbft --tentative
+  $ quorate cluster create line --protocol chain --witnesses 2
+  $ quorate cluster create carts --protocol quorum --read 2 --write 2 --conflicts siblings
   $ quorate cluster lie generals n1 equivocate
   $ quorate cluster create fast --reads lease --forwarding --snapshot-after 5000
   $ quorate cluster options fast --set snapshot-after=20000

@@ -3,6 +3,7 @@ import { Command, Argument, Option } from 'commander'
 import { BEHAVIOURS, type Behaviour } from '../../contract/agent'
 import { CREATE_TIMEOUT_MS, type SandboxMemberChange } from '../../contract/sandbox'
 import type { ClusterInfo } from '../../contract/clusters'
+import { supported } from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
 import { EXIT_CODES_HELP } from './exit-codes'
 import { clusterOption, dataOption, type Finish, type SandboxOptions } from './fault-command'
@@ -57,13 +58,13 @@ async function trust(dataDirectory: string, cluster: string, nodeId: string): Pr
 }
 
 function memberCommand(fallback: string, finish: Finish): Command {
-  const member = new Command('member').description('add, remove, replace, refill or promote a member; in a PBFT cluster refill alone')
+  const member = new Command('member').description('add, remove, replace, refill or promote a member; where members are fixed, refill alone')
   const sub = (name: string, description: string): Command =>
     withCommonOptions(member.command(name).description(description).addOption(clusterOption())).addOption(dataOption(fallback))
   const change = async (options: MemberOptions, what: Change): Promise<void> => { finish(await changeMember(options, what)) }
   sub('add', 'start a node more; it learns first, and votes by itself once it has caught up')
     .addOption(new Option('--learner', 'it does not vote until it is promoted').conflicts('witness'))
-    .addOption(new Option('--witness', 'Raft only: it votes and keeps no data, and never does anything else'))
+    .addOption(new Option('--witness', 'Raft, primary-backup, chain: it votes and keeps no data, and never does anything else'))
     .addOption(hostOption())
     .action((options: OnHost & { learner?: boolean; witness?: boolean }) =>
       change(options, { kind: 'add', member: options.witness === true ? 'witness' : options.learner === true ? 'learner' : 'voter', ...hostIn(options) }))
@@ -71,7 +72,7 @@ function memberCommand(fallback: string, finish: Finish): Command {
     .action((nodeId: string, options: MemberOptions) => change(options, { kind: 'remove', nodeId }))
   sub('replace', 'put a new node in the place of a member, which may be down: it catches up, then the group swaps the two in one step').argument('<node>').addOption(hostOption())
     .action((nodeId: string, options: OnHost) => change(options, { kind: 'replace', nodeId, ...hostIn(options) }))
-  sub('refill', 'fill a damaged member again from the others: a new node gets what a quorum of them agrees on, and takes its place; in PBFT the same node').argument('<node>')
+  sub('refill', 'fill a damaged member again from the others: a new node gets what a quorum of them agrees on, and takes its place; where members are fixed, the same node').argument('<node>')
     .action((nodeId: string, options: MemberOptions) => change(options, { kind: 'refill', nodeId }))
   sub('cancel', 'end a replacement while the new node still catches up: that node is taken back')
     .action((options: MemberOptions) => change(options, { kind: 'cancel' }))
@@ -165,6 +166,8 @@ async function recover(name: string, { data, acceptLoss, restartTerms }: Sandbox
 async function mustAccept(connection: ConsoleClient, info: ClusterInfo): Promise<Outcome> {
   const state = await connection.call('sandbox.state', { clusterId: info.id })
   if (!state.ok) return failed(state.error)
+  const possible = supported(state.value.protocol, 'recover')
+  if (!possible.ok) return failed(possible.error)
   const lost = state.value.nodes.filter((node) => node.state !== 'running').map(({ nodeId }) => nodeId)
   return failed({
     code: 'usage', message: `Writes that only ${lost.length === 0 ? 'the lost members' : lost.join(' and ')} hold would be lost for good, even acknowledged ones.`,

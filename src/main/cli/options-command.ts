@@ -3,7 +3,7 @@ import { Command, Option } from 'commander'
 import type { ClusterInfo } from '../../contract/clusters'
 import type { Operation } from '../../contract/operations'
 import type { OptionsPlan, SandboxState } from '../../contract/sandbox'
-import { OPTION_NAMES, optionNames, OPTIONS, PROTOCOLS, type OptionChange, type OptionName, type ProtocolOptions } from '../../core/protocols'
+import { countsMembers, OPTION_NAMES, optionNames, OPTIONS, optionsOf, PROTOCOLS, type OptionChange, type OptionName, type ProtocolOptions } from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
 import { EXIT, EXIT_CODES_HELP } from './exit-codes'
 import { dataOption, type Finish } from './fault-command'
@@ -63,6 +63,7 @@ async function options(name: string | undefined, { data, set, dryRun, continue: 
 
 function valueOf(chosen: ProtocolOptions, name: OptionName): string {
   const option = OPTIONS[name]
+  if (countsMembers(option) && !chosen[name]) return 'a majority'
   const value = said(chosen[name] ?? option.default)
   return option.kind === 'number' ? `${value} ${option.unit}` : value
 }
@@ -82,7 +83,7 @@ function inForce({ nodes }: SandboxState, option: OptionName): string {
 export function describeOptions(info: Pick<ClusterInfo, 'name' | 'id'>, state: SandboxState): string {
   const heading = `${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}): ${state.phase}`
   const { options: next } = state
-  const rows = optionNames(state.protocol).map((option) => [`  ${OPTIONS[option].notation}`, inForce(state, option), valueOf(next, option), valueOf({}, option), HOW[OPTIONS[option].changes]])
+  const rows = optionNames(state.protocol).map((option) => [`  ${OPTIONS[option].notation}`, inForce(state, option), valueOf(next, option), valueOf(optionsOf(state.protocol), option), HOW[OPTIONS[option].changes]])
   return [heading, columns([['  OPTION', 'IN FORCE', 'FROM THE NEXT START', 'DEFAULT', 'CHANGES'], ...rows]), ...(state.operation?.kind === 'options' ? [describeChange(state.operation)] : [])].join('\n')
 }
 

@@ -4,7 +4,7 @@ import * as v from 'valibot'
 import { optionSchema } from '../../contract/fields'
 import { fail, ok, type Result } from '../../core/base'
 import type { OptionDescription, OptionValue, ProtocolName } from '../../core/machine'
-import { OPTION_NAMES, optionNames, OPTIONS, PROTOCOL_NAMES, PROTOCOLS, type OptionName, type ProtocolOptions } from '../../core/protocols'
+import { countsMembers, OPTION_NAMES, optionNames, optionOf, OPTIONS, PROTOCOL_NAMES, PROTOCOLS, type OptionName, type ProtocolOptions } from '../../core/protocols'
 import { parseInteger } from './quantities'
 
 /** As they were typed, by the names that `flagOf` gives them. */
@@ -12,21 +12,26 @@ export type GivenProtocolOptions = Readonly<Record<string, unknown>>
 
 export function flagOf(name: OptionName): Option {
   const option = OPTIONS[name]
-  const hint = option.kind === 'choice' || option.kind === 'number' ? ` (default: ${String(option.default)})` : ''
+  const hint = option.kind === 'choice' || (option.kind === 'number' && !countsMembers(option)) ? ` (default: ${defaultsOf(name)})` : ''
   const place = { choice: ' <way>', switch: '', number: ` <${option.kind === 'number' ? option.unit : ''}>`, members: ' <members>' }[option.kind]
   const flag = new Option(`--${option.notation}${place}`, option.help + hint)
   return option.kind === 'choice' ? flag.choices(option.choices) : flag
 }
 
+function defaultsOf(name: OptionName): string {
+  const defaults = PROTOCOL_NAMES.filter((each) => optionNames(each).includes(name)).map((each) => [String(optionOf(each, name).default), each])
+  return new Set(defaults.map(([value]) => value)).size === 1 ? String(OPTIONS[name].default) : defaults.map((each) => each.join(' for ')).join(', ')
+}
+
 /** Refuses flags of other protocols. Null if no flag was given. */
-export function parseProtocolOptions(protocol: ProtocolName, given: GivenProtocolOptions): Result<ProtocolOptions | null, 'usage'> {
+export function parseProtocolOptions(protocol: ProtocolName, given: GivenProtocolOptions, nodes?: number): Result<ProtocolOptions | null, 'usage'> {
   const typed = OPTION_NAMES.flatMap((name) => {
     const value = given[flagOf(name).attributeName()]
     return typeof value === 'string' || value === true ? [[name, value === true ? 'on' : value] as const] : []
   })
   if (typed.length === 0) return ok(null)
   const strangers = typed.flatMap(([name]) => (optionNames(protocol).includes(name) ? [] : [name]))
-  if (strangers.length === 0) return parseEach(typed)
+  if (strangers.length === 0) return parseEach(typed, nodes)
   const having = PROTOCOL_NAMES.filter((each) => strangers.every((name) => optionNames(each).includes(name))).map((each) => PROTOCOLS[each].title)
   return fail('usage', `A ${PROTOCOLS[protocol].title} cluster has no ${strangers.map((name) => `--${OPTIONS[name].notation}`).join(' and no ')}.`,
     having.length === 0 ? 'Leave them out.' : `Leave it out, or choose ${having.join(' or ')}.`)
@@ -46,17 +51,18 @@ export function parseAssignments(assignments: readonly string[]): Result<Protoco
 
 const valuesOf = (option: OptionDescription): string => (option.kind === 'choice' ? option.choices.join('|') : { switch: 'on|off', number: '<number>', members: '<members>' }[option.kind])
 
-function parseEach(typed: readonly (readonly [OptionName, string])[]): Result<ProtocolOptions, 'usage'> {
+function parseEach(typed: readonly (readonly [OptionName, string])[], nodes?: number): Result<ProtocolOptions, 'usage'> {
   const parsed: [OptionName, OptionValue][] = []
   for (const [name, text] of typed) {
-    const value = parseValue(OPTIONS[name], text)
+    const value = parseValue(OPTIONS[name], text, nodes)
     if (!value.ok) return value
     parsed.push([name, value.value])
   }
   return ok(Object.fromEntries(parsed))
 }
 
-function parseValue(option: OptionDescription, text: string): Result<OptionValue, 'usage'> {
+function parseValue(option: OptionDescription, text: string, nodes?: number): Result<OptionValue, 'usage'> {
+  if (option.kind === 'number' && countsMembers(option)) return parseInteger(text, 1, nodes ?? option.max, `possible number of members for --${option.notation}`)
   if (option.kind === 'number') return parseInteger(text, option.min, option.max, `number of ${option.unit}`)
   const names = text.trim() === '' ? [] : text.split(',').map((name) => name.trim())
   const value = option.kind === 'members' ? names : option.kind === 'switch' ? ({ on: true, off: false }[text] ?? text) : text

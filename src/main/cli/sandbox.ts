@@ -5,8 +5,7 @@ import { isUnderWay, type Operation } from '../../contract/operations'
 import { CREATE_TIMEOUT_MS, type Fault, type FaultInForce, type LinkFault, type NewCluster, type sandboxContract, type SandboxNode, type SandboxState } from '../../contract/sandbox'
 import type { ProtocolName } from '../../core/machine'
 import { fail, ok, type Result } from '../../core/base'
-import { quorumSizeOf } from '../../core/observe'
-import { PROTOCOLS } from '../../core/protocols'
+import { PROTOCOLS, toleratedBy, type ProtocolOptions } from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
 import { reachConsole, type ReachOptions } from './console-here'
 import { EXIT } from './exit-codes'
@@ -96,9 +95,9 @@ function describeLink(fault: LinkFault): string {
 }
 
 /** Returns a warning for each host that runs more voters than the cluster can lose. */
-export function crowdedHosts(protocol: ProtocolName, nodes: readonly Pick<SandboxNode, 'member' | 'host'>[]): readonly string[] {
+export function crowdedHosts(protocol: ProtocolName, nodes: readonly Pick<SandboxNode, 'member' | 'host'>[], options?: ProtocolOptions): readonly string[] {
   const voters = nodes.filter(({ member }) => member !== 'learner')
-  const spare = voters.length - quorumSizeOf(PROTOCOLS[protocol].mayLie ? 'byzantine' : 'majority', voters.length)
+  const spare = toleratedBy({ protocol, nodes: voters.length, options })
   return [...new Set(voters.flatMap(({ host }) => host ?? []))].flatMap((name) => {
     const { length } = voters.filter(({ host }) => host === name)
     return length > Math.max(spare, 1) ? [`Warning: losing ${name} stops writes: it runs ${String(length)} of ${String(voters.length)} voters.`] : []
@@ -110,7 +109,7 @@ function describeState(info: ClusterInfo, state: SandboxState): string {
     node.host === undefined ? `port ${String(node.port)}` : `on ${node.host}, port ${String(node.port)}`, node.reason ?? ''])
   const left = state.formerHosts?.map((host) => `Warning: ${host} was out of reach, so a former member may still be there. Removing the cluster clears it, if the host is back.`) ?? []
   const faults = state.faults.map((fault) => `  ${fault.id}: ${describeFault(fault)}`)
-  return [`${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}): ${state.phase}`, columns(rows), ...crowdedHosts(state.protocol, state.nodes), ...left, ...(state.isGone ? ['Another console has removed this cluster from its hosts. Remove it here too.'] : []), ...(faults.length === 0 ? [] : ['Faults in force', ...faults])].join('\n')
+  return [`${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}): ${state.phase}`, columns(rows), ...crowdedHosts(state.protocol, state.nodes, state.options), ...left, ...(state.isGone ? ['Another console has removed this cluster from its hosts. Remove it here too.'] : []), ...(faults.length === 0 ? [] : ['Faults in force', ...faults])].join('\n')
 }
 
 export async function status(dataDirectory: string, name: string | undefined, ssh: GivenSshOptions): Promise<Outcome> {
@@ -122,11 +121,19 @@ export async function status(dataDirectory: string, name: string | undefined, ss
     const told: Told[] = []
     for (const info of chosen === null ? listed.value : [chosen.value]) {
       const state = await connection.call('sandbox.state', { clusterId: info.id })
-      if (!state.ok) return failed(state.error)
-      told.push({ info, state: state.value })
+      if (state.ok) told.push({ info, state: state.value })
+      else if (chosen !== null || state.error.code !== 'not-a-sandbox') return failed(state.error)
     }
-    return described(told)
+    const unread = chosen === null ? await leftAlone(connection) : ''
+    return { ...described(told), ...(unread !== '' && { stderr: unread }) }
   }, { ...reachedBy(name, ssh), onlyLooks: true })
+}
+
+/** A line for each cluster that the console cannot read. */
+async function leftAlone(connection: Calls): Promise<string> {
+  const system = await connection.call('system.status', {})
+  const sentences = system.ok ? system.value.notices.map(({ sentence }) => sentence).filter(({ key }) => key === 'notice.sandbox-unreadable') : []
+  return sentences.map(({ parameters: { directory, reason } }) => `${printable(`Left alone: ${String(reason)} (${String(directory)})`)}\n`).join('')
 }
 
 interface Told {

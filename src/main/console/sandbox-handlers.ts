@@ -6,13 +6,13 @@ import type { InputOf } from '../../contract/define'
 import type { ConsoleSentenceKey } from '../../contract/console-sentences'
 import type { loadContract, LoadState } from '../../contract/load'
 import type { NewCluster, sandboxContract, SandboxMemberChange, SandboxState } from '../../contract/sandbox'
-import { PROTOCOLS } from '../../core/protocols'
+import { checkShape, PROTOCOLS } from '../../core/protocols'
 import type { Handlers } from '../../wire/handlers'
 import { consoleEvent, faultEvent, type NewEvent } from './events'
 import { optionsHandlers } from './options-handlers'
 import type { Hosts } from './hosts'
 import type { Registry } from './registry'
-import { missing, placesOf, type ClusterFile, type Sandbox } from './sandbox'
+import { placesOf, type ClusterFile, type Sandbox } from './sandbox'
 import type { Notices } from './system'
 import type { Topic } from './topic'
 
@@ -53,13 +53,15 @@ export async function startTelling(clusterId: string, options: Pick<SandboxHandl
 }
 
 /** Creates it and has it listed; it is not started yet. */
-export async function createSandboxCluster({ name, nodes, protocol = 'raft', options: runWith, hosts, port, sshConfig, acceptNew = false, allowCommands = false }: NewCluster, options: SandboxHandlersOptions) {
+export async function createSandboxCluster({ name, nodes, witnesses, protocol = 'raft', options: runWith, hosts, port, sshConfig, acceptNew = false, allowCommands = false }: NewCluster, options: SandboxHandlersOptions) {
   const { sandbox, registry, onEvent, nowMs } = options
   if (registry.nameTaken(name)) return nameTaken(name)
+  const possible = checkShape({ protocol, nodes, witnesses, options: runWith })
+  if (!possible.ok) return possible
   const found = await Promise.all((hosts ?? []).map((host) => options.hosts.find(host.name, { address: host.address ?? null, config: sshConfig ?? null, acceptNew, allowCommands })))
   const lost = found.find((each) => !each.ok)
   if (lost?.ok === false) return lost
-  const created = await sandbox.create(name, nodes, protocol, runWith, { places: found.flatMap((each) => (each.ok ? [each.value] : [])), port })
+  const created = await sandbox.create(name, nodes, protocol, runWith, { places: found.flatMap((each) => (each.ok ? [each.value] : [])), port, witnesses })
   if (!created.ok) return created
   const info = sandboxInfo(created.value)
   const { clusterId } = created.value
@@ -99,7 +101,7 @@ async function attachCluster({ host, name, sshConfig, acceptNew = false, allowCo
 /** What somebody allows beforehand holds for each host of the cluster. */
 async function reachCluster({ clusterId, sshConfig, acceptNew = false, allowCommands = false }: InputOf<(typeof sandboxContract)['sandbox.reach']>, { sandbox, hosts }: SandboxHandlersOptions) {
   const cluster = sandbox.cluster(clusterId)
-  if (!cluster) return missing()
+  if (!cluster) return sandbox.missing(clusterId)
   const found = await Promise.all(placesOf(cluster.file).map(({ name, address, config = null }) => hosts.find(name, { address, config: sshConfig ?? config, acceptNew, allowCommands })))
   const [first] = found
   if (first?.ok === false && found.every((each) => !each.ok)) return first
@@ -144,7 +146,7 @@ function lifeHandlers(options: SandboxHandlersOptions): LifeHandlers {
     },
     'sandbox.delete': async ({ clusterId, name }) => {
       const known = registry.get(clusterId)
-      if (!known || !sandbox.has(clusterId)) return missing()
+      if (!known || !sandbox.has(clusterId)) return sandbox.missing(clusterId)
       if (known.name !== name) return fail('name-mismatch', 'The name given is not the name of this cluster.', `Its name is ${known.name}.`)
       const removed = await sandbox.remove(clusterId)
       if (!removed.ok) return removed
@@ -161,34 +163,34 @@ export function sandboxHandlers(options: SandboxHandlersOptions): Handlers<typeo
     ...lifeHandlers(options),
     'sandbox.state': ({ clusterId }) => sandbox.state(clusterId),
     'sandbox.node': async ({ clusterId, nodeId, action }) => {
-      const done = await (sandbox.cluster(clusterId)?.act(nodeId, action) ?? missing())
+      const done = await (sandbox.cluster(clusterId)?.act(nodeId, action) ?? sandbox.missing(clusterId))
       if (done.ok) onEvent(consoleEvent(isHarm(action) ? 'fault-injected' : 'fault-removed', `event.node-${action}`, about(clusterId, nodeId), { name: nodeId }))
       return done
     },
     'sandbox.lie': ({ clusterId, nodeId, behaviour }) => {
-      const done = sandbox.cluster(clusterId)?.lie(nodeId, behaviour) ?? missing()
+      const done = sandbox.cluster(clusterId)?.lie(nodeId, behaviour) ?? sandbox.missing(clusterId)
       if (done.ok) onEvent(consoleEvent(behaviour === 'honest' ? 'fault-removed' : 'fault-injected', `event.lie-${behaviour}`, about(clusterId, nodeId), { name: nodeId }))
       return done
     },
     'sandbox.trust': ({ clusterId, nodeId }) => {
-      const done = sandbox.cluster(clusterId)?.trust(nodeId) ?? missing()
+      const done = sandbox.cluster(clusterId)?.trust(nodeId) ?? sandbox.missing(clusterId)
       if (done.ok) onEvent(consoleEvent('operation-member-trusted', 'event.member-trusted', about(clusterId, nodeId), { name: nodeId }))
       return done
     },
     ...memberHandlers(options),
     ...optionsHandlers(options),
     'sandbox.addFault': ({ clusterId, fault }) => {
-      const added = sandbox.cluster(clusterId)?.addFault(fault) ?? missing()
+      const added = sandbox.cluster(clusterId)?.addFault(fault) ?? sandbox.missing(clusterId)
       if (added.ok) onEvent(faultEvent(fault, about(clusterId)))
       return added
     },
     'sandbox.removeFault': async ({ clusterId, faultId }) => {
-      const removed = await (sandbox.cluster(clusterId)?.removeFault(faultId) ?? missing())
+      const removed = await (sandbox.cluster(clusterId)?.removeFault(faultId) ?? sandbox.missing(clusterId))
       if (removed.ok) onEvent(consoleEvent('fault-removed', 'event.fault-removed', about(clusterId)))
       return removed
     },
     'sandbox.healAll': async ({ clusterId }) => {
-      const healed = await (sandbox.cluster(clusterId)?.healAll() ?? missing())
+      const healed = await (sandbox.cluster(clusterId)?.healAll() ?? sandbox.missing(clusterId))
       if (healed.ok) onEvent(consoleEvent('fault-healed', 'event.fault-healed', about(clusterId)))
       return healed
     },
@@ -235,7 +237,7 @@ function memberHandlers({ sandbox, hosts, registry, onEvent, nowMs, onWanted }: 
     },
     'sandbox.recover': async ({ clusterId, name }) => {
       const known = registry.get(clusterId)
-      if (!known || !sandbox.has(clusterId)) return missing()
+      if (!known || !sandbox.has(clusterId)) return sandbox.missing(clusterId)
       if (known.name !== name) return fail('name-mismatch', 'The name given is not the name of this cluster.', `Its name is ${known.name}.`)
       const done = await sandbox.recover(clusterId)
       if (!done.ok) {

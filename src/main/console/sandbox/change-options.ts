@@ -2,13 +2,13 @@
 import type { Failure, Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import { derive, say, type ClusterDerivation } from '../../../core/observe'
-import { changedOptions, optionChanges, optionNames, OPTIONS, PROTOCOLS, type OptionChange, type ProtocolOptions } from '../../../core/protocols'
+import { changedOptions, checkShape, optionChanges, optionNames, OPTIONS, PROTOCOLS, type OptionChange, type ProtocolOptions } from '../../../core/protocols'
 import { areOptionsOf, type OptionsPlan, type OptionsRefusal } from '../../../contract/sandbox'
 import type { Cluster } from './cluster'
 import type { LifeCode } from './node'
 import { leaderLast, leaderOf, votes } from './rollout-rules'
 
-export type PlanCode = 'protocol-unsupported'
+export type PlanCode = 'protocol-unsupported' | 'invalid-input'
 export type OptionsCode = PlanCode | OptionsRefusal | LifeCode
 
 export interface PlannedOptions {
@@ -23,6 +23,8 @@ export async function planOptions(cluster: Cluster, wanted: ProtocolOptions): Pr
     const name = PROTOCOLS[protocol].title
     return fail('protocol-unsupported', `${name} does not support all of these options.`, `Options of ${name}: ${optionNames(protocol).map((option) => OPTIONS[option].notation).join(', ')}.`)
   }
+  const possible = checkShape({ protocol, nodes: cluster.file.nodes.length, options: wanted })
+  if (!possible.ok) return possible
   const before = cluster.file.options ?? {}
   // Options with their default value need no remembering.
   const options = changedOptions(protocol, {}, { ...before, ...wanted })
@@ -61,9 +63,11 @@ function refusalOf(cluster: Cluster, changes: readonly OptionChange[], outdated:
   if (changes.length === 0 && outdated.length === 0) return refused('nothing-to-do', 'The options are like that already.', 'Choose other values.')
   if (cluster.phase === 'stopped') return null
   if (cluster.phase !== 'running') return refused('wrong-state', `The cluster is ${cluster.phase}.`, 'Try again once it runs, or once it has stopped.')
-  if (changes.some(({ option }) => OPTIONS[option].changes === 'stopped')) {
+  const together = changes.find(({ option }) => OPTIONS[option].changes === 'stopped')?.option
+  if (together === 'reads') {
     return refused('needs-stop', 'How reads are answered changes on all members together, while none runs: a leader may rely on its lease only where every voter keeps the promise behind it.', THEN_START)
   }
+  if (together !== undefined) return refused('needs-stop', `The option ${OPTIONS[together].notation} changes on all members together, while none runs.`, THEN_START)
   return derivation === null ? null : quorumRefusal(outdated, derivation)
 }
 
@@ -72,7 +76,7 @@ export function quorumRefusal(outdated: readonly string[], derivation: ClusterDe
   const { voters, needed, canLose } = derivation.margin
   if (canLose !== null && canLose >= 1) return null
   if (canLose === 0 && !outdated.some((nodeId) => votes(derivation, nodeId))) return null
-  if (voters - needed < 1) {
+  if ((derivation.configuration?.canLoseAsBuilt ?? voters - needed) < 1) {
     return refused('would-lose-quorum', `With ${voters === 1 ? 'one voter' : `${String(voters)} voters`} there is no quorum while one is restarted.`, THEN_START)
   }
   return refused('would-lose-quorum', `The cluster cannot spare a member now. ${say(derivation.sentence)}`, 'Bring back the members that do not answer, and try again.')

@@ -5,7 +5,7 @@ import * as v from 'valibot'
 import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import { MEMBER_KINDS } from '../../../core/machine'
-import { PROTOCOL_NAMES } from '../../../core/protocols'
+import { PROTOCOL_NAMES, type ProtocolOptions } from '../../../core/protocols'
 import { clusterId, clusterName, memberPort, protocolOptions, sandboxNodeId } from '../../../contract/fields'
 import { localFolder, type Folder, type Host, type HostCode } from '../hosts'
 import type { MemberFolder } from './credentials'
@@ -54,7 +54,7 @@ const schema = v.object({
       ...member.entries,
       /** It has run. Without this, a folder that was emptied would pass for that of a new node. */
       lived: v.exactOptional(v.literal(true)),
-      /** PBFT: it lost its log and comes back under its own name; until it says that it votes again. */
+      /** Where members are fixed: it lost its log and comes back under its own name; until it says that it votes again. */
       refills: v.exactOptional(v.literal(true)),
       /** It was given up: the others go on without it, so it must not start again. */
       lost: v.exactOptional(v.literal(true)),
@@ -91,11 +91,22 @@ export function parseClusterFile(content: unknown): ClusterFile | null {
   return parsed.success ? parsed.output : null
 }
 
+const ofAnyKind = v.object({ name: clusterName, protocol: v.pipe(v.string(), v.regex(/^[\w .+-]{1,64}$/)) })
+
+/** Names a cluster whose kind this console does not know; null if the content is anything else. */
+export function unknownKind(content: unknown): string | null {
+  const parsed = v.safeParse(ofAnyKind, content)
+  if (!parsed.success || PROTOCOL_NAMES.some((known) => known === parsed.output.protocol)) return null
+  return `${JSON.stringify(parsed.output.name)} is a cluster of the kind "${parsed.output.protocol}", which this console does not know. A newer Quorate made it.`
+}
+
 /** Marks exactly these members as given up. Giving up any begins a forced recovery. */
 export const withLost = (file: ClusterFile, nodeIds: readonly string[]): ClusterFile => ({
   ...file, ...(nodeIds.length > 0 && { recoveries: (file.recoveries ?? 0) + 1 }),
   nodes: file.nodes.map(({ lost: _, ...each }) => (nodeIds.includes(each.nodeId) ? { ...each, lost: true } : each)),
 })
+
+export const withOptions = ({ options: _, ...file }: ClusterFile, options: ProtocolOptions): ClusterFile => (Object.keys(options).length === 0 ? file : { ...file, options })
 
 const FILE = 'cluster.json'
 
@@ -144,8 +155,9 @@ async function readClusterFile(directory: string): Promise<Result<ClusterFile, '
   try {
     const file = path.join(directory, FILE)
     if ((await stat(file)).size > SANDBOX_LIMITS.clusterFileBytesMax) return fail('unreadable', `${FILE} is too large.`)
-    const parsed = parseClusterFile(JSON.parse(await readFile(file, 'utf8')))
-    return parsed === null ? fail('unreadable', `${FILE} does not hold what is expected.`) : ok(parsed)
+    const content: unknown = JSON.parse(await readFile(file, 'utf8'))
+    const parsed = parseClusterFile(content)
+    return parsed === null ? fail('unreadable', unknownKind(content) ?? `${FILE} does not hold what is expected.`) : ok(parsed)
   } catch (error) {
     return fail('unreadable', `${FILE} could not be read: ${error instanceof SyntaxError ? 'it is not JSON' : String((error as NodeJS.ErrnoException).code)}.`)
   }

@@ -2,15 +2,16 @@
 import { randomUUID } from 'node:crypto'
 import { fail, ok, type Result } from '../../../core/base'
 import type { Control, ProtocolName } from '../../../core/machine'
-import { optionChanges, PROTOCOLS, type ProtocolOptions } from '../../../core/protocols'
-import { AGENT_LIMITS, type Behaviour, type PeerAddress } from '../../../contract/agent'
+import { hasConfigurationGroup, optionChanges, PROTOCOLS, type ProtocolOptions } from '../../../core/protocols'
+import { AGENT_LIMITS, type Behaviour, type GroupControl, type PeerAddress } from '../../../contract/agent'
 import type { Fault, SandboxState } from '../../../contract/sandbox'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
 import type { HostCode } from '../hosts'
 import { Runner } from '../operations'
 import { orAfter } from '../time/or-after'
+import { changeBothGroups } from './both-groups'
 import { claimChange } from './claims'
-import { memberFolder, withLost, type ClusterFile, type Placed } from './cluster-file'
+import { memberFolder, withLost, withOptions, type ClusterFile, type Placed } from './cluster-file'
 import { mostOf } from './copies'
 import type { MemberFolder } from './credentials'
 import { clearMember, formerPlaces, stopOnHosts } from './clearing'
@@ -94,15 +95,10 @@ export class Cluster {
   /** What every node is started with from now on. If the options cannot be written, everything is as before. */
   async rememberOptions(options: ProtocolOptions): Promise<Result<null, LifeCode>> {
     const before = this.remembered.options ?? {}
-    this.replaceOptions(options)
+    this.remembered = withOptions(this.remembered, options)
     const written = await this.options.write()
-    if (!written.ok) this.replaceOptions(before)
+    if (!written.ok) this.remembered = withOptions(this.remembered, before)
     return written
-  }
-
-  private replaceOptions(options: ProtocolOptions): void {
-    const { options: _before, ...rest } = this.remembered
-    this.remembered = Object.keys(options).length === 0 ? rest : { ...rest, options }
   }
 
   /** A node of a cluster that is stopped meanwhile stays stopped. */
@@ -250,8 +246,10 @@ export class Cluster {
 
   /** Put to whoever leads. */
   control(control: Control): Promise<Result<null, ControlCode>> {
-    return this.controls.askLeader(control, () =>
+    const ask = (request: GroupControl) => this.controls.askLeader(request, () =>
       leadershipOrder([...this.latest.values()]).flatMap((nodeId) => this.nodes.get(nodeId)?.node ?? []).filter(({ state }) => state === 'running'))
+    if (control.kind !== 'change-members' || !hasConfigurationGroup(this.protocol)) return ask({ control })
+    return changeBothGroups(control, { nodes: this.remembered.nodes, answers: (nodeId) => this.node(nodeId)?.state === 'running' && !isSilent(this.latest.get(nodeId)), ask })
   }
 
   node(nodeId: string): Node | undefined {

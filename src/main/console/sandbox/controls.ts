@@ -2,7 +2,7 @@
 import type { Failure, Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import type { Control, ControlOutcome } from '../../../core/machine'
-import { AGENT_LIMITS } from '../../../contract/agent'
+import { AGENT_LIMITS, type GroupControl } from '../../../contract/agent'
 import { SANDBOX_LIMITS } from './limits'
 
 export type ControlCode = 'group-refused' | 'no-such-member' | 'unknown-outcome' | 'no-leader'
@@ -25,7 +25,7 @@ export async function patiently<Value, Code extends string>(ask: () => Promise<R
 export interface Askable {
   readonly nodeId: string
   /** False where there is no process that could hear. */
-  post(message: { readonly kind: 'control'; readonly id: number; readonly control: Control }): boolean
+  post(message: { readonly kind: 'control'; readonly id: number } & GroupControl): boolean
 }
 
 interface Pending {
@@ -56,19 +56,19 @@ export class Controls {
    * Asks one candidate after the other until one leads. `candidates` gives them best first, and is asked anew while nobody
    * leads: an election may be under way.
    */
-  async askLeader(control: Control, candidates: () => readonly Askable[]): Promise<Result<null, ControlCode>> {
+  async askLeader(request: GroupControl, candidates: () => readonly Askable[]): Promise<Result<null, ControlCode>> {
     const endMs = performance.now() + AGENT_LIMITS.controlTimeoutMs
     for (;;) {
       let hint: string | null = null
       for (const candidate of candidates()) {
-        const outcome = await this.ask(candidate, control, endMs - performance.now())
-        const settled = outcome === null ? null : settledAs(outcome, control)
+        const outcome = await this.ask(candidate, request, endMs - performance.now())
+        const settled = outcome === null ? null : settledAs(outcome, request.control)
         if (settled !== null) return settled
         if (outcome?.kind === 'not-leader' && outcome.leaderId !== null) hint = outcome.leaderId
       }
       const named = hint === null ? undefined : candidates().find(({ nodeId }) => nodeId === hint)
-      const outcome = named === undefined ? null : await this.ask(named, control, endMs - performance.now())
-      const settled = outcome === null ? null : settledAs(outcome, control)
+      const outcome = named === undefined ? null : await this.ask(named, request, endMs - performance.now())
+      const settled = outcome === null ? null : settledAs(outcome, request.control)
       if (settled !== null) return settled
       if (performance.now() >= endMs) {
         return fail('no-leader', 'No member leads the cluster now, so nobody can carry it out.', 'Wait until a leader is elected, or bring members back.')
@@ -78,7 +78,7 @@ export class Controls {
   }
 
   /** Null where it could not be asked. */
-  private ask(node: Askable, control: Control, withinMs: number): Promise<ControlOutcome | null> {
+  private ask(node: Askable, request: GroupControl, withinMs: number): Promise<ControlOutcome | null> {
     const id = this.nextId
     this.nextId += 1
     return new Promise((resolve) => {
@@ -89,7 +89,7 @@ export class Controls {
       }
       const timer = setTimeout(() => settle({ kind: 'unknown', why: 'timed-out' }), Math.max(0, withinMs))
       this.pending.set(id, { nodeId: node.nodeId, settle })
-      if (!node.post({ kind: 'control', id, control })) settle(null)
+      if (!node.post({ kind: 'control', id, ...request })) settle(null)
     })
   }
 }

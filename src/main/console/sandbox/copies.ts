@@ -10,7 +10,7 @@ import { fail, ok, type Result } from '../../../core/base'
 import { clusterId, clusterName } from '../../../contract/fields'
 import type { Folder, Host, HostCode, Place } from '../hosts'
 import { orAfter } from '../time/or-after'
-import { parseClusterFile, placeSchema, writeClusterFile, type ClusterFile, type HostOf } from './cluster-file'
+import { parseClusterFile, placeSchema, unknownKind, writeClusterFile, type ClusterFile, type HostOf } from './cluster-file'
 import { AUTHORITY_FILE, CLIENT_KEY_FILE } from './credentials'
 import { SANDBOX_LIMITS } from './limits'
 
@@ -35,7 +35,7 @@ export interface LeftCluster {
   /** The secrets of the cluster's own folder, by the name of their file. */
   readonly secrets: Readonly<Record<string, string>>
 }
-export type AttachCode = HostCode | 'not-found' | 'name-needed' | 'too-few-hosts'
+export type AttachCode = HostCode | 'not-found' | 'name-needed' | 'too-few-hosts' | 'not-a-sandbox'
 
 /** Returns the hosts of a cluster; none if it runs on the console's machine. */
 export const placesOf = ({ nodes }: ClusterFile): readonly Place[] => [...new Map(nodes.flatMap(({ host }) => (host === undefined ? [] : [[host.name, host] as const]))).values()]
@@ -183,6 +183,7 @@ export async function findLeft(place: Place, name: string | null, hostOf: HostOf
     else parts.push(same.part)
   }))
   const opened = await open(chosen, parts)
+  if (typeof opened === 'string') return fail('not-a-sandbox', opened, 'Take it up with a newer console. Nothing was changed.')
   if (opened !== null) return ok({ ...opened, file: movedTo(opened.file, place.config) })
   return fail('too-few-hosts', `At least ${most(chosen.hosts.length)} of the ${chosen.hosts.length} hosts of ${chosen.name} are needed to take it up: ${missing.join('; ') || 'their copies do not fit together'}.`, `Try \`quorate ssh-debug HOST\` for those that were not reached. If others have another copy, ${place.name} may be no host of the cluster any more: name one of them.`)
 }
@@ -211,8 +212,8 @@ function parseCopy(text: string | null): Copy | null {
   return parsed.success ? parsed.output : null
 }
 
-/** One host may have changed its part: then others open it. */
-async function open({ hosts, sealed, clusterId: id }: Copy, parts: readonly string[]): Promise<LeftCluster | null> {
+/** One host may have changed its part: then others open it. Returns a sentence for a cluster of an unknown kind. */
+async function open({ hosts, sealed, clusterId: id }: Copy, parts: readonly string[]): Promise<LeftCluster | string | null> {
   const needed = most(hosts.length)
   for (const some of choices(parts.map((part) => Buffer.from(part, 'base64')), needed)) {
     const key = needed === 1 ? some[0] : await combine(some.map((part) => new Uint8Array(part))).catch(() => undefined)
@@ -222,7 +223,7 @@ async function open({ hosts, sealed, clusterId: id }: Copy, parts: readonly stri
     const [found, known] = [parseClusterFile(file), v.safeParse(secretsSchema, secrets)]
     // The console goes only to hosts that were asked.
     const isWhole = found?.clusterId === id && mayHaveCopies(found) && placesOf(found).every((place) => hosts.some(({ name }) => name === place.name))
-    return isWhole && known.success ? { file: { ...found, ...(found.unreached && { unreached: [] }) }, secrets: known.output } : null
+    return isWhole && known.success ? { file: { ...found, ...(found.unreached && { unreached: [] }) }, secrets: known.output } : unknownKind(file)
   }
   return null
 }

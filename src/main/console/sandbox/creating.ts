@@ -17,6 +17,8 @@ export interface Placement {
   readonly places?: readonly Place[]
   /** The port of the first member on each host; left out: any free ports. */
   readonly port?: number | undefined
+  /** How many members that only vote follow those with data. */
+  readonly witnesses?: number | undefined
 }
 
 interface Wanted extends Placement {
@@ -27,20 +29,20 @@ interface Wanted extends Placement {
 }
 
 /** Changes nothing. */
-export async function planCluster({ name, count, protocol, options, places = [], port: first }: Wanted, { hostOf, nowMs }: SandboxOptions, clusters: readonly ClusterFile[]): Promise<Result<ClusterFile, LifeCode>> {
+export async function planCluster({ name, count, protocol, options, places = [], port: first, witnesses = 0 }: Wanted, { hostOf, nowMs }: SandboxOptions, clusters: readonly ClusterFile[]): Promise<Result<ClusterFile, LifeCode>> {
   const founders: ClusterFile['founders'] = []
   const fixed = first === undefined ? {} : { port: first }
-  for (let i = 1; i <= count; i += 1) {
+  for (let i = 1; i <= count + witnesses; i += 1) {
     const host = places[(i - 1) % places.length]
     const member = { nodeId: `n${i}`, ...(host && { host }) }
     const port = await choosePort(member, { ...fixed, nodes: founders }, clusters, hostOf)
     if (!port.ok) return port
-    founders.push({ ...member, port: port.value, member: 'voter' })
+    founders.push({ ...member, port: port.value, member: i <= count ? 'voter' : 'witness' })
   }
   const heard = places.length > 1 ? await hearEachOther(founders, hostOf) : ok(0)
   return heard.ok ? ok({
     version: 2, clusterId: `sandbox-${randomUUID().slice(0, 8)}`, name, createdAtMs: nowMs(), running: false, protocol,
-    ...(options === undefined ? {} : { options }), founders, nodes: founders, nextNode: count + 1, ...fixed, ...tickFor(heard.value),
+    ...(options === undefined ? {} : { options }), founders, nodes: founders, nextNode: founders.length + 1, ...fixed, ...tickFor(heard.value),
   }) : heard
 }
 

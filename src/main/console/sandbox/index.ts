@@ -1,3 +1,3 @@
 export type { ClusterFile } from './cluster-file'
 export { placesOf } from './copies'
-export { missing, Sandbox } from './sandbox'
+export { Sandbox } from './sandbox'

@@ -2,7 +2,7 @@
 import type { Result } from '../../../core/base'
 import { fail, ok, present } from '../../../core/base'
 import type { MemberKind } from '../../../core/machine'
-import { PROTOCOLS } from '../../../core/protocols'
+import { hasConfigurationGroup } from '../../../core/protocols'
 import type { Cluster } from './cluster'
 import type { ClusterFile, ClusterFileMember } from './cluster-file'
 import { patiently, type ControlCode } from './controls'
@@ -19,8 +19,6 @@ export type Changed = Result<{ readonly nodeId: string }, MemberCode>
 export async function startJoining(cluster: Cluster, nodeId: string, kind: MemberKind, place?: Pick<ClusterFileMember, 'host'>): Promise<Changed> {
   const { file, options } = cluster
   if (cluster.node(nodeId) !== undefined) return ok({ nodeId })
-  const { title, members } = PROTOCOLS[cluster.protocol]
-  if (!members.includes(kind)) return fail('protocol-unsupported', `${title} has no witnesses: all its members keep the data.`, 'Add a voter or a learner.')
   if (file.nodes.length >= SANDBOX_LIMITS.nodesMax) return fail('too-many', `A local cluster has at most ${SANDBOX_LIMITS.nodesMax} nodes.`, 'Remove one first.')
   if (nodeId !== nextNode(cluster)) return fail('wrong-state', `${nodeId} was taken back.`, 'Ask for another node.')
   const { host } = place ?? emptiestPlace(file.nodes)
@@ -33,7 +31,9 @@ export async function startJoining(cluster: Cluster, nodeId: string, kind: Membe
   const heard = isNewHost || file.port !== undefined ? await hearEachOther([joining], options.hostOf, file.nodes.filter((each) => cluster.observation(each.nodeId)?.reachability === 'ok')) : ok(0)
   if (!heard.ok) return heard
   const among = [...file.nodes.map((each) => ({ nodeId: each.nodeId, port: each.port, member: each.member, ...(each.host && { host: each.host }) })), joining]
-  const node = cluster.addNode({ ...joining, among }, file.nextNode + 1)
+  // With a configuration group nobody stays a learner: a member is taken in, and left out, by the others.
+  const member = joining.member === 'learner' && hasConfigurationGroup(cluster.protocol) ? 'voter' : joining.member
+  const node = cluster.addNode({ ...joining, member, among }, file.nextNode + 1)
   const proven = await makeMemberCredentials(options.home, file.clusterId, cluster.folder(nodeId))
   const started = proven.ok ? await node.untilReady() : proven
   // A name that the group has heard must not be given again, whatever becomes of the console.

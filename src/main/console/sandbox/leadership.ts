@@ -3,7 +3,7 @@ import type { MemberKind } from '../../../core/machine'
 import { isUnknown, type GroupObservation, type NodeObservation } from '../../../core/observation'
 import type { ClusterFile } from './cluster-file'
 
-const groupOf = (observation: NodeObservation): GroupObservation | undefined => (observation.reachability === 'ok' ? observation.groups[0] : undefined)
+const groupOf = (observation: NodeObservation): GroupObservation | undefined => (observation.reachability === 'ok' ? observation.groups.find(({ purpose }) => purpose === undefined) : undefined)
 
 const leads = (group: GroupObservation): boolean => group.role === 'leader' || group.role === 'primary'
 
@@ -40,11 +40,11 @@ export function fullestFirst(observations: readonly NodeObservation[]): readonly
   return ends.map(({ nodeId, end: [, lastIndex] }) => ({ nodeId, lastIndex }))
 }
 
-/** What each member is by the word of whoever leads; empty where nobody does. */
+/** What each member is by the word of whoever leads; empty where nobody does. A member that a configuration leaves out stays what it is. */
 export function membersByLeader(observations: readonly NodeObservation[]): ReadonlyMap<string, MemberKind> {
   const [first] = leadersFirst(observations)
   const group = first === undefined ? undefined : groupOf(first)
-  if (group === undefined || !leads(group) || isUnknown(group.members)) return new Map()
+  if (group === undefined || !leads(group) || group.rule === 'all' || isUnknown(group.members)) return new Map()
   return new Map(group.members.map(({ id, voter, witness }) => [id, witness === true ? 'witness' : voter ? 'voter' : 'learner']))
 }
 

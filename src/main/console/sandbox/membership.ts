@@ -4,7 +4,7 @@ import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import { MEMBER_KINDS } from '../../../core/machine'
 import { derive } from '../../../core/observe'
-import { supported } from '../../../core/protocols'
+import { PROTOCOLS, supported } from '../../../core/protocols'
 import { sandboxNodeId } from '../../../contract/fields'
 import type { SandboxMemberChange } from '../../../contract/sandbox'
 import type { Work } from '../operations'
@@ -25,6 +25,8 @@ export async function changeMembers(cluster: Cluster, change: SandboxMemberChang
   if (!changeable.ok && change.kind !== 'refill') return changeable
   if (cluster.phase !== 'running') return fail('wrong-state', 'The cluster is not running.', 'Start it first.')
   if (change.kind !== 'add' && cluster.node(change.nodeId) === undefined) return fail('not-found', `There is no node ${change.nodeId} in this cluster.`)
+  const possible = hasKindFor(cluster, change)
+  if (!possible.ok) return possible
   const decided = change.kind === 'refill' ? await mayRefill(cluster, change.nodeId) : await mayDecide(cluster)
   if (!decided.ok) return decided
   if (change.kind === 'replace' || (change.kind === 'refill' && changeable.ok)) return cluster.operations.start(replacement(cluster, swapOf(cluster, change.nodeId, host)))
@@ -46,6 +48,14 @@ export function memberChange(cluster: Cluster, change: v.InferOutput<typeof chan
   return { kind: 'add', data: change, begin: () => addMember(cluster, by, member, { place: host && { host }, isResumed }), undo: () => removeMember(cluster, by) }
 }
 
+function hasKindFor({ protocol }: Cluster, change: SandboxMemberChange): Result<null, 'protocol-unsupported'> {
+  const { title, members } = PROTOCOLS[protocol]
+  const kind = change.kind === 'promote' ? 'learner' : change.kind === 'add' ? change.member : undefined
+  if (kind === undefined || members.includes(kind)) return ok(null)
+  const why = kind === 'witness' ? 'witnesses: all its members keep the data' : 'learners: a member is taken in once it has caught up'
+  return fail('protocol-unsupported', `${title} has no ${why}.`, `Add a ${members.join(' or a ')}.`)
+}
+
 /** Else a node would be started that nobody can let in. */
 async function mayDecide(cluster: Cluster): Promise<Result<null, MemberCode>> {
   const moment = await cluster.observeAnew()
@@ -59,6 +69,8 @@ const bringBack = ({ protocol }: Cluster): string =>
 /** The group itself lets the new node in and the damaged one go, which takes a quorum without the damaged one: a process that does not run has no voice. */
 async function mayRefill(cluster: Cluster, nodeId: string): Promise<Result<null, MemberCode>> {
   if (cluster.node(nodeId)?.state !== 'damaged') return fail('wrong-state', `${nodeId} is not damaged.`, 'To put another in its place all the same, replace it.')
+  // Nobody has to let it in: it waits by itself until it has heard enough of the others.
+  if (PROTOCOLS[cluster.protocol].leaderless === true) return ok(null)
   const moment = await cluster.observeAnew()
   if (derive(moment, moment.atMs).state !== 'no-quorum') return ok(null)
   return fail('no-leader', `${nodeId} cannot be refilled: the others are no quorum, and none of them alone is sure to hold everything.`,

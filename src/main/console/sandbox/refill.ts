@@ -1,18 +1,21 @@
 /**
- * A PBFT group has fixed members and keys, so a damaged member comes back under its own name. It votes again in a view after all in which it may have
+ * Where members are fixed, a damaged one comes back under its own name. A replica of PBFT votes again in a view after all in which it may have
  * spoken (src/core/pbft/refill.ts). In an idle group no view ends, so the console has the primary hand over as long as the member waits for that.
  */
 import { fail, ok } from '../../../core/base'
 import { KEY_FILE } from '../../../runtime/trust'
 import type { Cluster } from './cluster'
-import { CREDENTIALS_FILE, SIGNING_KEY_FILE } from './credentials'
+import { CREDENTIALS_FILE, makeMemberCredentials, SIGNING_KEY_FILE } from './credentials'
 import type { Changed } from './joining'
 import { SANDBOX_LIMITS } from './limits'
 
 /** Answers once it runs; what it says of itself tells the rest. */
 export async function refillInPlace(cluster: Cluster, nodeId: string): Promise<Changed> {
   const { folder } = cluster.folder(nodeId)
-  const kept = [SIGNING_KEY_FILE, CREDENTIALS_FILE, KEY_FILE]
+  const kept = [...(cluster.file.publicKeys ? [SIGNING_KEY_FILE] : []), CREDENTIALS_FILE, KEY_FILE]
+  // Keys that sign cannot be made again; those that prove a name can.
+  const proven = cluster.file.publicKeys ? ok(null) : await makeMemberCredentials(cluster.options.home, cluster.file.clusterId, { nodeId, folder })
+  if (!proven.ok) return proven
   for (const file of kept) {
     const found = await folder.protect(file)
     if (!found.ok) return found

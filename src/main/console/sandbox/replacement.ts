@@ -54,7 +54,7 @@ function catchingUp(cluster: Cluster, swap: Swap): Step['run'] {
     const moment = await cluster.observeAnew()
     if (cluster.phase !== 'running') return fail('wrong-state', `The cluster was stopped meanwhile. ${stays(swap)}`, `Start the cluster. Then ${thenByHand(swap)}`)
     const { observations } = moment
-    if (target !== null && hasCaughtUp(observations.find(({ nodeId }) => nodeId === by), leaderOf(derive(moment, moment.atMs)), target)) return ok('changing')
+    if (hasCaughtUp(observations.find(({ nodeId }) => nodeId === by), leaderOf(derive(moment, moment.atMs)), target)) return ok('changing')
     target = committedAmong(observations)
     if (forMs < SANDBOX_LIMITS.replaceCatchUpTimeoutMs) return ok('catching-up')
     return fail('not-caught-up', `${by} has not caught up within ${SANDBOX_LIMITS.replaceCatchUpTimeoutMs / 1000} s. ${stays(swap)}`, `Look at what it says, and at its links. Once it has caught up, ${thenByHand(swap)}`)

@@ -36,16 +36,21 @@ export function canSpare(derivation: Pick<ClusterDerivation, 'topology' | 'margi
 /** The furthest that anybody says to be committed; null where nobody says. */
 export function committedAmong(observations: readonly NodeObservation[]): bigint | null {
   return observations.reduce<bigint | null>((furthest, { reachability, groups }) => {
-    const committed = reachability === 'ok' ? groups[0]?.log.committed : undefined
+    const committed = reachability === 'ok' ? groups.find(({ purpose }) => purpose === undefined)?.log.committed : undefined
     if (committed === undefined || isUnknown(committed)) return furthest
     return furthest === null || committed.value > furthest ? committed.value : furthest
   }, null)
 }
 
 /** It answers, follows whom the others follow or leads itself, and has applied everything up to `target`. A witness has nothing to apply. */
-export function hasCaughtUp(observation: NodeObservation | undefined, leader: string | null, target: bigint): boolean {
+export function hasCaughtUp(observation: NodeObservation | undefined, leader: string | null, target: bigint | null): boolean {
   const group = observation?.reachability === 'ok' ? observation.groups[0] : undefined
-  if (group === undefined || leader === null || group.leaderId !== leader) return false
+  if (group === undefined) return false
+  // A store has no log to follow: it serves as soon as it hears another member.
+  if (group.store !== undefined) return group.refill === undefined && observation?.links.some(({ connected }) => connected === true) === true
+  if (group.purpose === 'configuration') return typeof group.leaderId === 'string'
+  const isLeftOut = group.rule === 'all' && group.role === 'learner'
+  if (isLeftOut || leader === null || target === null || group.leaderId !== leader) return false
   const { applied } = group.log
   return group.role === 'witness' || (!isUnknown(applied) && applied.value >= target)
 }

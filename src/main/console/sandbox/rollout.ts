@@ -111,7 +111,7 @@ async function handOn(cluster: Cluster, nodeId: string, derivation: ClusterDeriv
 }
 
 async function caughtUp(cluster: Cluster, nodeId: string, forMs: number, derivation: ClusterDerivation, target: bigint | null, isLast: boolean): Promise<Result<MemberStep>> {
-  if (target !== null && hasCaughtUp(cluster.observation(nodeId), leaderOf(derivation), target)) {
+  if (hasCaughtUp(cluster.observation(nodeId), leaderOf(derivation), target)) {
     // Once all members are as they are to be. The change is done even if the preferred one cannot lead.
     if (isLast) await handToPreferred(cluster)
     return ok('done')

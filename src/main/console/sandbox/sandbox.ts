@@ -14,7 +14,7 @@ import { homeOf, hostsOf, readClusterFiles, writeClusterFile, type ClusterFile, 
 import { makeFiles, planCluster, type Placement } from './creating'
 import { Copies, findLeft, keepLeft, movedTo, placesOf, type AttachCode, type LeftCluster, type Visit } from './copies'
 import { loadFor } from './cluster-load'
-import { published, type Entry } from './entry'
+import { ending, notHere, published, type Entry, type Missing } from './entry'
 import { goOn } from './going-on'
 import { SANDBOX_LIMITS } from './limits'
 import type { Load } from './load'
@@ -28,14 +28,13 @@ import { recoverCluster, type RecoverCode, type Recovered } from './recovery'
 import { restartTerms, type RestartTermsCode } from './restart-terms'
 import { beginRollout, beginUpgrade } from './rollout'
 
-type Missing = 'not-a-sandbox'
-
 export class Sandbox {
   private readonly options: SandboxOptions
   private readonly entries = new Map<string, Entry>()
   private readonly running = new Set<string>()
   /** Clusters that this console observes and has not started. */
   private readonly lookedAt = new Set<string>()
+  private unreadable: FoundClusters['unreadable'] = []
   private creating = 0
   private closed = false
 
@@ -47,8 +46,11 @@ export class Sandbox {
   async load(): Promise<FoundClusters> {
     const found = await readClusterFiles(this.options.directory)
     for (const file of found.files) this.adopt(file)
+    this.unreadable = found.unreadable
     return found
   }
+
+  readonly missing = (clusterId: string) => notHere(clusterId, this.unreadable)
 
   has(clusterId: string): boolean {
     return this.entries.has(clusterId)
@@ -130,7 +132,7 @@ export class Sandbox {
   /** The hosts of a cluster are reached by this SSH configuration from now on. */
   async moveTo(clusterId: string, config: string): Promise<Result<null, Missing | LifeCode>> {
     const entry = this.entries.get(clusterId)
-    if (!entry) return missing()
+    if (!entry) return this.missing(clusterId)
     if (placesOf(entry.cluster.file).every((place) => place.config === config)) return ok(null)
     await entry.writing
     const running = this.running.has(clusterId)
@@ -148,13 +150,13 @@ export class Sandbox {
     const entry = await this.current(clusterId)
     if (entry?.cluster.phase === 'stopped' && this.running.has(clusterId) && !entry.isGone && placesOf(entry.cluster.file).length > 0) await entry.cluster.look()
     if (entry?.isGone) await this.leaveHosts(entry.cluster.file)
-    return entry ? ok(null) : missing()
+    return entry ? ok(null) : this.missing(clusterId)
   }
 
   /** Waits for other consoles, if the cluster can have any. Leaves its hosts if it is gone afterwards. */
   private async alone(clusterId: string, work: () => Promise<Result<null, LifeCode | Missing>>): ReturnType<typeof work> {
     const entry = this.entries.get(clusterId)
-    if (!entry) return missing()
+    if (!entry) return this.missing(clusterId)
     const done = await (entry.isNew || placesOf(entry.cluster.file).length === 0 ? work() : inTurn(entry.cluster, work))
     if (this.entries.get(clusterId)?.isGone !== false) await this.leaveHosts(entry.cluster.file)
     return done
@@ -166,7 +168,7 @@ export class Sandbox {
 
   private async startNow(clusterId: string): Promise<Result<null, LifeCode | Missing>> {
     const entry = await this.current(clusterId)
-    if (!entry) return missing()
+    if (!entry) return this.missing(clusterId)
     if (this.closed) return ending()
     if (entry.isGone) return fail('start-failed', 'Another console has removed this cluster from its hosts.', 'Remove it here too.')
     if (entry.cluster.phase === 'stopping') return fail('start-failed', 'The cluster is still being stopped.', 'Start it once it has stopped.')
@@ -184,7 +186,7 @@ export class Sandbox {
 
   private async stopNow(clusterId: string): Promise<Result<null, LifeCode | Missing>> {
     const entry = await this.current(clusterId)
-    if (!entry) return missing()
+    if (!entry) return this.missing(clusterId)
     const [, stopped] = await Promise.all([entry.load.stop(), entry.cluster.stopEverywhere()])
     const remembered = await this.remember(entry, false)
     return stopped.ok ? remembered : stopped
@@ -197,7 +199,7 @@ export class Sandbox {
 
   private async removeNow(clusterId: string): Promise<Result<null, LifeCode | Missing>> {
     const entry = await this.current(clusterId)
-    if (!entry) return missing()
+    if (!entry) return this.missing(clusterId)
     await Promise.all([entry.load.stop(), entry.cluster.stopEverywhere()])
     entry.cluster.unobserve()
     this.entries.delete(clusterId)
@@ -223,7 +225,7 @@ export class Sandbox {
 
   state(clusterId: string): Result<SandboxState, Missing> {
     const entry = this.entries.get(clusterId)
-    return entry ? ok({ ...entry.cluster.state(), ...(entry.isGone && { isGone: true }) }) : missing()
+    return entry ? ok({ ...entry.cluster.state(), ...(entry.isGone && { isGone: true }) }) : this.missing(clusterId)
   }
 
   expected(clusterId: string): readonly ExpectedMember[] {
@@ -233,7 +235,7 @@ export class Sandbox {
   /** Gives the node it was about. */
   async changeMembers(clusterId: string, change: SandboxMemberChange, host?: Place): Promise<Result<{ readonly nodeId: string }, Missing | MemberCode>> {
     const entry = this.entries.get(clusterId)
-    if (!entry) return missing()
+    if (!entry) return this.missing(clusterId)
     const changed = await changeMembers(entry.cluster, change, host)
     if (!changed.ok && host && entry.cluster.operations.refusal === null) this.unneeded([host])[0]?.close()
     // What the group has agreed to has to be found again after a crash of the console.
@@ -243,7 +245,7 @@ export class Sandbox {
 
   async transferLeadership(clusterId: string, to: string | null): Promise<Result<null, Missing | TransferCode>> {
     const entry = this.entries.get(clusterId)
-    if (!entry) return missing()
+    if (!entry) return this.missing(clusterId)
     const { refusal, operation } = entry.cluster.operations
     return refusal !== null && operation?.kind === 'options' ? { ok: false, error: refusal } : transferLeadership(entry.cluster, to)
   }
@@ -251,7 +253,7 @@ export class Sandbox {
   /** Goes on without the majority, which is given up. */
   async recover(clusterId: string): Promise<Result<Recovered, Missing | RecoverCode>> {
     const entry = this.entries.get(clusterId)
-    if (!entry) return missing()
+    if (!entry) return this.missing(clusterId)
     const recovered = await entry.cluster.operations.start({ kind: 'recover', begin: () => recoverCluster(entry.cluster) })
     await entry.writing
     return recovered
@@ -259,37 +261,37 @@ export class Sandbox {
 
   async restartTerms(clusterId: string): Promise<Result<null, Missing | RestartTermsCode>> {
     const cluster = this.entries.get(clusterId)?.cluster
-    return cluster?.operations.start({ kind: 'restart-terms', begin: () => restartTerms(cluster) }) ?? missing()
+    return cluster?.operations.start({ kind: 'restart-terms', begin: () => restartTerms(cluster) }) ?? this.missing(clusterId)
   }
 
   async planOptions(clusterId: string, wanted: ProtocolOptions): Promise<Result<OptionsPlan, Missing | PlanCode>> {
     const entry = this.entries.get(clusterId)
-    if (!entry) return missing()
+    if (!entry) return this.missing(clusterId)
     const planned = await planOptions(entry.cluster, wanted)
     return planned.ok ? ok(planned.value.plan) : planned
   }
 
   async setOptions(clusterId: string, wanted: ProtocolOptions): Promise<Result<OptionsPlan, Missing | OptionsCode>> {
     const cluster = this.entries.get(clusterId)?.cluster
-    return cluster === undefined ? missing() : beginRollout(cluster, wanted, () => this.closed)
+    return cluster === undefined ? this.missing(clusterId) : beginRollout(cluster, wanted, () => this.closed)
   }
 
   /** Restarts the members whose program is not this console's, one at a time. Answers once that has begun. */
   async upgrade(clusterId: string): Promise<Result<null, Missing | OptionsRefusal | LifeCode>> {
     const cluster = this.entries.get(clusterId)?.cluster
-    return cluster === undefined ? missing() : beginUpgrade(cluster)
+    return cluster === undefined ? this.missing(clusterId) : beginUpgrade(cluster)
   }
 
   /** A change of the options leaves the members that have the new values with them; a replacement takes the new node back. */
   async cancel(clusterId: string, kind: Operation['kind']): Promise<Result<null, Missing | 'wrong-state'>> {
     const cluster = this.entries.get(clusterId)?.cluster
-    if (!cluster) return missing()
+    if (!cluster) return this.missing(clusterId)
     return (await cluster.operations.cancel(kind)) ? ok(null) : fail('wrong-state', 'Nothing of this kind is under way.', 'Look at how it ended.')
   }
 
   async startLoad(clusterId: string, settings: LoadSettings): Promise<Result<null, Missing | 'not-running' | 'start-failed'>> {
     const entry = this.entries.get(clusterId)
-    if (!entry) return missing()
+    if (!entry) return this.missing(clusterId)
     if (entry.cluster.phase === 'stopped' || entry.cluster.phase === 'stopping') return fail('not-running', 'The cluster is not running.', 'Start it first.')
     return entry.load.start(settings)
   }
@@ -393,6 +395,3 @@ export class Sandbox {
     return written
   }
 }
-
-const ending = () => fail('start-failed', 'The console is being stopped.')
-export const missing = () => fail('not-a-sandbox', 'This is not a local cluster.')
