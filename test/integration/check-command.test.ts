@@ -169,3 +169,19 @@ describe('what cannot be judged ends with 7 and says what was expected', () => {
     expect(stderr).toMatch(message)
   })
 })
+
+test('two processes that settle a conflict each its own way are causal, and do not converge', async () => {
+  const text = ndjson(([[1, 'put', 1], [2, 'put', 2], [1, 'get', 2], [2, 'get', 1]] as const).flatMap(([process, f, value]): Event[] =>
+    [[process, 'invoke', f, f === 'put' ? value : null, 'x'], [process, 'ok', f, value, 'x']]))
+  const judged = await Promise.all(['causal-convergence', 'causal', 'sequential', 'serializable'].map((name) => run(['-', '--model', 'kv', '--consistency', name, '--json'], text)))
+  expect(judged.map(({ code }) => code)).toEqual([1, 0, 1, 7])
+  expect(judged[0]?.json()).toMatchObject({ verdict: 'violated', consistency: 'causal-convergence', failure: { smallest: { length: 4 } } })
+})
+
+test('a bank shows the same sum to every read', async () => {
+  const event = (f: string, value: string): string => ['invoke', 'ok'].map((type) => `{:process 0 :type :${type} :f :${f} :value ${value}}\n`).join('')
+  const sound = event('read', '{0 10, 1 0}') + event('transfer', '{:from 0 :to 1 :amount 3}') + event('read', '{0 7, 1 3}')
+  expect((await run(['-', '--model', 'bank'], sound)).code).toBe(0)
+  expect((await run(['-', '--model', 'bank', '--total', '11'], sound)).code).toBe(1)
+  expect(await run(['-', '--model', 'bank'], event('read', '{0 7, 1 0}') + sound)).toMatchObject({ code: 1, stdout: expect.stringContaining('hold 7 together, not 10') as string })
+})

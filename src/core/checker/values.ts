@@ -52,3 +52,9 @@ export function shown(value: Value, charactersMax = 60): string {
   const half = Math.floor((charactersMax - 3) / 2)
   return `${text.slice(0, half)}...${text.slice(-half)}`
 }
+
+/** A field of a map, named as in JSON or by a keyword of EDN. */
+export function fieldOf(value: Value, name: string): Value | undefined {
+  if (typeof value !== 'object' || value === null || isList(value)) return undefined
+  return Object.hasOwn(value, name) ? value[name] : value[`:${name}`]
+}

@@ -104,9 +104,7 @@ export class CausalPast {
     const later = new Map<Access, { readonly access: Access; readonly isOrder: boolean } | null>([[to, null]])
     for (const access of later.keys()) {
       if (access === from) break
-      const { lane, at } = this.#places.get(access) as { lane: number; at: number }
-      const { accesses, after } = this.#byNumber[lane] as Lane
-      const before = at === 0 ? after : accesses[at - 1]
+      const before = this.#before(access)
       if (before !== undefined && !later.has(before)) later.set(before, { access, isOrder: true })
       const source = this.#writers.sourceOf(access)
       if (source !== undefined && !later.has(source)) later.set(source, { access, isOrder: false })
@@ -119,19 +117,33 @@ export class CausalPast {
     return chain
   }
 
+  #before(access: Access): Access | undefined {
+    const { lane, at } = this.#places.get(access) as { lane: number; at: number }
+    const { accesses, after } = this.#byNumber[lane] as Lane
+    return at === 0 ? after : accesses[at - 1]
+  }
+
+  /** The operation of its process before it, and the write that it read. */
+  causesOf(access: Access): Access[] {
+    return [this.#before(access), this.#writers.sourceOf(access)].filter((each) => each !== undefined)
+  }
+
+  /** Of each process, the last write of the key in the causal past of a read. */
+  latestWrites(access: Access): Access[] {
+    const clock = this.#clocks.get(access) as Int32Array
+    const found: Access[] = []
+    for (const { number, accesses, writes } of this.#byNumber) {
+      const indexes = writes.get(access.key)
+      const last = indexes && lastBelow(indexes, clock[number] as number, accesses, access)
+      if (last !== undefined) found.push(last)
+    }
+    return found
+  }
+
   /** A write of the key in the causal past of a read that came causally after the write which it read. */
   replacementOf(access: Access): Access | null {
-    const clock = this.#clocks.get(access) as Int32Array
     const source = this.#writers.sourceOf(access)
-    const from = source === undefined ? undefined : this.#places.get(source)
-    for (const { number, accesses, writes } of this.#lanes.values()) {
-      const indexes = writes.get(access.key)
-      if (indexes === undefined) continue
-      const last = lastBelow(indexes, clock[number] as number, accesses, access)
-      if (last === undefined || last === source) continue
-      if (from === undefined || ((this.#clocks.get(last) as Int32Array)[from.lane] as number) > from.at) return last
-    }
-    return null
+    return this.latestWrites(access).find((last) => source === undefined || this.isBefore(source, last)) ?? null
   }
 }
 

@@ -4,7 +4,8 @@ import { HistoryRecorder, type History, type Operation } from '../history'
 import { checkLinearizable } from '../linearizability/check'
 import { described } from '../linearizability/words'
 import { canonical, type Value } from '../values'
-import { checkConsistency, CONSISTENCY_CHECKS, type ConsistencyName } from './index'
+import { checkConsistency, CONSISTENCY_CHECKS, type WeakerName } from './index'
+import { judgeLevel } from './levels'
 
 type Line = readonly [process: number, f: 'write' | 'read', key: string, value: Value, outcome?: 'ok' | 'info' | 'fail']
 
@@ -30,7 +31,7 @@ function sideBySide(...lines: readonly Line[]): History {
   return recorder.history()
 }
 
-const verdict = (history: History, check: ConsistencyName): string => checkConsistency(history, 'register', check).verdict
+const verdict = (history: History, check: WeakerName): string => checkConsistency(history, 'register', check).verdict
 const verdicts = (history: History): Record<string, string> => Object.fromEntries(CONSISTENCY_CHECKS.map((check) => [check, verdict(history, check)]))
 
 describe('stories', () => {
@@ -38,7 +39,7 @@ describe('stories', () => {
     const history = serial([0, 'write', 'x', 1], [1, 'read', 'x', null], [1, 'read', 'x', 1], [0, 'read', 'x', 1])
     expect(checkLinearizable(history, 'register').verdict).toBe('not-linearizable')
     expect(verdicts(history)).toEqual({
-      sequential: 'ok', causal: 'ok', 'read-your-writes': 'ok', 'monotonic-reads': 'ok', 'monotonic-writes': 'ok', 'writes-follow-reads': 'ok', 'eventual-convergence': 'ok',
+      sequential: 'ok', 'causal-convergence': 'ok', causal: 'ok', 'read-your-writes': 'ok', 'monotonic-reads': 'ok', 'monotonic-writes': 'ok', 'writes-follow-reads': 'ok', 'eventual-convergence': 'ok',
     })
   })
 
@@ -205,7 +206,7 @@ function causalByDefinition(history: History): boolean {
 }
 
 /** Every pair of operations of one process on one key, the second a read: does it see something older than the first wrote or saw? */
-function sessionByDefinition(history: History, check: ConsistencyName): boolean {
+function sessionByDefinition(history: History, check: WeakerName): boolean {
   const { source, present, causes } = causesOf(history)
   const before = (a: Operation, b: Operation): boolean => a.process === b.process && a.outcome === 'ok' && a.index < b.index
   const isOlder = (version: Operation, than: Operation): boolean => {
@@ -268,7 +269,7 @@ test('a causal history violates no session guarantee', () => {
 })
 
 test('a session guarantee is found violated exactly where its definition says so', () => {
-  const breaches = new Map<ConsistencyName, number>()
+  const breaches = new Map<WeakerName, number>()
   for (let seed = 0; seed < 1_000; seed++) {
     const history = looseHistory(seededRandom(seed))
     for (const check of SESSION_GUARANTEES) {
@@ -305,4 +306,52 @@ test('small histories are judged as by trying every order, and as the definition
   expect(counts.sequential).toBeGreaterThan(counts.cases * 0.2)
   expect(counts.causal).toBeGreaterThan(counts.sequential)
   expect(counts.cases - counts.causal).toBeGreaterThan(counts.cases * 0.05)
+})
+
+/** Tries every order of the writes that keeps their causes: each read must answer with the last one of its key in its past. */
+function convergesByForce(history: History): boolean {
+  const { source, present, causes } = causesOf(history)
+  const isCause = (a: Operation, b: Operation): boolean => causes[present.indexOf(a)]?.[present.indexOf(b)] === true
+  const explains = (order: readonly Operation[], left: readonly Operation[]): boolean => (left.length === 0
+    ? present.every((read) => read.f !== 'read' || order.findLast((write) => write.key === read.key && isCause(write, read)) === source(read))
+    : left.some((next) => !left.some((other) => isCause(other, next)) && explains([...order, next], left.filter((each) => each !== next))))
+  return causalByDefinition(history) && explains([], present.filter(({ f }) => f === 'write'))
+}
+
+test('causal convergence is judged as by trying every order of the writes, and its evidence convicts by itself', () => {
+  const random = seededRandom(14)
+  let onlyCausal = 0
+  for (let round = 0; round < 1_500; round++) {
+    const lines: Line[] = []
+    for (let step = 0; step < 8; step++) {
+      const read = random.next() < 0.6 ? lines[random.integer(0, Math.max(1, step))] : undefined
+      lines.push(read ? [random.integer(0, 3), 'read', read[2], read[3]] : [random.integer(0, 3), 'write', random.next() < 0.7 ? 'x' : 'y', step])
+    }
+    const history = serial(...lines)
+    const report = checkConsistency(history, 'register', 'causal-convergence')
+    expect(report.verdict, lines.join(' ')).toBe(convergesByForce(history) ? 'ok' : 'violated')
+    if (report.verdict === 'ok' || verdict(history, 'causal') !== 'ok') continue
+    onlyCausal++
+    expect(verdicts({ operations: report.evidence })).toMatchObject({ 'causal': 'ok', 'causal-convergence': 'violated' })
+  }
+  expect(onlyCausal).toBeGreaterThan(20)
+})
+
+describe('siblings', () => {
+  const put = (process: number, value: string, ...replaces: string[]): Line => [process, 'write', 'x', { value, replaces }]
+  const get = (process: number, ...values: string[]): Line => [process, 'read', 'x', values]
+  const LEVELS = ['strong', 'causal', 'read-your-writes', 'eventual'] as const
+
+  test.each<[string, number, Line[]]>([
+    ['stand side by side until a writer has seen both', 0, [put(0, 'a'), put(1, 'b'), get(0, 'a', 'b'), put(0, 'c', 'a', 'b'), put(0, 'd', 'c'), get(0, 'd'), get(1, 'd')]],
+    ['may be late for another process', 1, [put(0, 'a'), get(1), get(1, 'a')]],
+    ['go back in time', 2, [put(0, 'a'), get(1, 'a'), get(1), get(1, 'a')]],
+    ['come after their effect on another key', 2, [put(0, 'a'), [0, 'write', 'y', { value: 'b', replaces: [] }], [1, 'read', 'y', ['b']], get(1), get(1, 'a')]],
+    ['are hidden from their writer', 3, [put(0, 'a'), get(0), get(0, 'a')]],
+    ['are lost to a writer that had not seen them', 4, [put(0, 'a'), put(1, 'b'), get(2, 'b')]],
+    ['stay beside what replaced them', 4, [put(0, 'a'), put(0, 'b', 'a'), get(1, 'a', 'b')]],
+    ['come from nobody', 4, [put(0, 'a'), get(1, 'a', 'z')]],
+  ])('that %s break the %i strongest levels', (_story, broken, lines) => {
+    expect(LEVELS.map((level) => judgeLevel(serial(...lines), level).verdict)).toEqual(LEVELS.map((_, i) => (i < broken ? 'violated' : 'ok')))
+  })
 })

@@ -2,8 +2,12 @@
 import type { History, Operation } from '../history'
 import { canonical, isList, type Value } from '../values'
 
-export type ConsistencyName =
-  | 'sequential' | 'causal' | 'read-your-writes' | 'monotonic-reads' | 'monotonic-writes' | 'writes-follow-reads' | 'eventual-convergence'
+/** From the strongest to the weakest; the session guarantees follow from causal consistency, and none from another. */
+export const CONSISTENCY_CHECKS = [
+  'sequential', 'causal-convergence', 'causal', 'read-your-writes', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads', 'eventual-convergence',
+] as const
+export type WeakerName = (typeof CONSISTENCY_CHECKS)[number]
+export type ConsistencyName = WeakerName | 'linearizable' | 'constant-sum'
 
 export interface ConsistencyReport {
   readonly check: ConsistencyName

@@ -179,7 +179,7 @@ export function* sequentialCheck(history: History, model: ModelName): Generator<
   for (; turn.done !== true; turn = strong.next()) yield SLICE_STEPS
   if (turn.value.verdict === 'linearizable') return fine(CHECK)
   if (model === 'register' || model === 'kv') {
-    const causal = checkCausal(history)
+    const causal = checkCausal(history, 'causal')
     if (causal.verdict === 'violated') return violated(CHECK, `It is not even causal. ${causal.sentence ?? ''}`, causal.evidence)
   }
   const explained = yield* searchOrder(history, model)

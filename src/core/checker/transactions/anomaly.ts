@@ -7,8 +7,8 @@ export type AnomalyName =
   | 'duplicate-elements' | 'incompatible-order' | 'garbage-read' | 'internal' | 'G1a' | 'G1b' | 'lost-update'
   | CycleName | `${CycleName}-realtime`
 
-/** By the dependencies of a cycle: ww only; ww and wr; one rw; several rw. */
-export type CycleName = 'G0' | 'G1c' | 'G-single' | 'G2'
+/** By the dependencies of a cycle: ww only; ww and wr; one rw; several rw of which none follows another; several rw. */
+export type CycleName = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2'
 
 export interface Anomaly {
   readonly name: AnomalyName

@@ -2,12 +2,12 @@ import { describe, expect, test } from 'vitest'
 import { seededRandom, type Random } from '../../base'
 import { HistoryRecorder, type History, type Operation } from '../history'
 import { canonical, type Value } from '../values'
-import { listAppendCheck, parseTransactions, type TransactionReport } from './list-append'
+import { ISOLATIONS, listAppendCheck, parseTransactions, type Isolation, type TransactionReport } from './list-append'
 
-function judge(history: History): TransactionReport {
+function judge(history: History, isolation?: Isolation): TransactionReport {
   const transactions = parseTransactions(history)
   if ('expected' in transactions) throw new Error(transactions.expected)
-  const checking = listAppendCheck(transactions)
+  const checking = listAppendCheck(transactions, isolation)
   let turn = checking.next()
   while (turn.done !== true) turn = checking.next()
   return turn.value
@@ -202,4 +202,16 @@ test('small histories are judged as by trying every order', { timeout: 60_000 },
   }
   expect(accepted).toBeGreaterThan(cases * 0.15)
   expect(cases - accepted).toBeGreaterThan(cases * 0.15)
+})
+
+const FORK_READS: Step[][] = [[['r', 'x', [1]], ['r', 'y', []]], [['r', 'x', []], ['r', 'y', [1]]]]
+const SKEW: Step[][] = [[['r', 'y', []], ['append', 'x', 1]], [['r', 'x', []], ['append', 'y', 1]]]
+test.each<[string, number, History]>([
+  ['a stale read', 1, history([[0, 'ok', [['append', 'x', 1]]], [1, 'ok', [['r', 'x', []]]]])],
+  ['a write skew', 2, concurrent(...SKEW)],
+  ['a long fork', 3, concurrent([['append', 'x', 1]], [['append', 'y', 1]], ...FORK_READS)],
+  ['a long fork behind a write skew', 3, concurrent(...SKEW, ...FORK_READS)],
+  ['a lost update that nobody reads', 3, concurrent([['r', 'x', []], ['append', 'x', 1]], [['r', 'x', []], ['append', 'x', 2]])],
+])('%s breaks the %i strongest isolations', (_story, broken, told) => {
+  expect(ISOLATIONS.map((isolation) => judge(told, isolation).verdict)).toEqual(ISOLATIONS.map((_, i) => (i < broken ? 'not-linearizable' : 'linearizable')))
 })

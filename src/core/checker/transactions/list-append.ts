@@ -1,19 +1,23 @@
 /**
- * Histories of list-append transactions, judged for strict serializability after Kingsbury and Alvaro, "Elle: Inferring Isolation
+ * Histories of list-append transactions, judged for their isolation after Kingsbury and Alvaro, "Elle: Inferring Isolation
  * Anomalies from Experimental Observations" (PVLDB 14 (3), 2020). Since every element is appended once and reads show the whole
  * list, the order of versions is known and the graph of dependencies is exact: no anomaly means that a serial order exists that
  * explains every read and keeps real time.
  */
+import { anyCycle, components, shortestPath } from '../cycles'
 import type { History, Operation } from '../history'
 import { AnomalyList, named, type Anomaly, type CycleName } from './anomaly'
-import { components, shortestPath } from './cycles'
 import { dependencyGraph, type Dependency, type DependencyKind, type Graph } from './dependencies'
 import { checkOwnOrder, checkReads } from './reads'
 import { transactionOf, type Transaction } from './transaction'
 import { longestReads, versionsOf, writersOf } from './versions'
 
+export const ISOLATIONS = ['strict-serializable', 'serializable', 'snapshot-isolation'] as const
+export type Isolation = (typeof ISOLATIONS)[number]
+
 export interface TransactionReport {
-  /** `linearizable` stands for strictly serializable. */
+  readonly isolation: Isolation
+  /** `linearizable`: the isolation is kept. */
   readonly verdict: 'linearizable' | 'not-linearizable' | 'inconclusive'
   readonly model: 'list-append'
   readonly operations: number
@@ -44,9 +48,9 @@ export function parseTransactions(history: History): readonly Transaction[] | Tr
 }
 
 /** Yields now and then. Judges transactions that `parseTransactions` read. */
-export function* listAppendCheck(transactions: readonly Transaction[]): Generator<number, TransactionReport> {
+export function* listAppendCheck(transactions: readonly Transaction[], isolation: Isolation = 'strict-serializable'): Generator<number, TransactionReport> {
   const count = (outcome: Operation['outcome']): number => transactions.filter(({ operation }) => operation.outcome === outcome).length
-  const report = { model: 'list-append' as const, operations: transactions.length, unknown: count('unknown'), failed: count('fail') }
+  const report = { model: 'list-append' as const, isolation, operations: transactions.length, unknown: count('unknown'), failed: count('fail') }
   const writers = writersOf(transactions)
   if (writers.twice !== null) {
     const { key, element } = writers.twice
@@ -65,19 +69,22 @@ export function* listAppendCheck(transactions: readonly Transaction[]): Generato
     transaction.operation.outcome === 'ok' || (transaction.operation.outcome === 'unknown' && seen.has(transaction))
   const graph = dependencyGraph(transactions, versionsOf(transactions, reads, committed), writers, committed)
   yield transactions.length
-  for (const realTime of [false, true]) {
-    for (const cycle of CYCLES) {
-      yield* findCycles(cycle, realTime, graph, transactions, found)
-    }
+  const isStrict = isolation === 'strict-serializable'
+  const allowsSkew = isolation === 'snapshot-isolation'
+  for (const realTime of isStrict ? [false, true] : [false]) {
+    for (const cycle of CYCLES) if (!allowsSkew || cycle.antidependencies < 2) yield* findCycles(cycle, realTime, graph, transactions, found)
   }
   // Names are given to short cycles that were looked for; that there is a cycle at all decides.
-  const all = components(graph, () => true)
-  if (all.length > 0 && !CYCLES.some(({ name }) => found.has(name) || found.has(`${name}-realtime`))) noteAny(all[0] as number[], graph, transactions, found)
+  if (!CYCLES.some(({ name }) => found.has(name) || found.has(`${name}-realtime`))) {
+    const counted = isStrict ? graph : graph.map((edges) => edges.filter(({ kind }) => kind !== 'realtime'))
+    const cycle = allowsSkew ? snapshotCycle(counted, transactions) : anyCycle(counted)
+    if (cycle !== null) noteAny(cycle, allowsSkew, transactions, found)
+  }
   const anomalies = [...found.all].sort((a, b) => ORDER.indexOf(a.name) - ORDER.indexOf(b.name))
   return { ...report, verdict: anomalies.length === 0 ? 'linearizable' : 'not-linearizable', anomalies, reason: null }
 }
 
-const ORDER: readonly string[] = ['garbage-read', 'duplicate-elements', 'incompatible-order', 'internal', 'G0', 'G1a', 'G1b', 'G1c', 'lost-update', 'G-single', 'G2',
+const ORDER: readonly string[] = ['garbage-read', 'duplicate-elements', 'incompatible-order', 'internal', 'G0', 'G1a', 'G1b', 'G1c', 'lost-update', 'G-single', 'G-nonadjacent', 'G2',
   'G0-realtime', 'G1c-realtime', 'G-single-realtime', 'G2-realtime']
 
 interface CycleKind {
@@ -103,7 +110,7 @@ function* findCycles(kind: CycleKind, realTime: boolean, graph: Graph, transacti
       if (cycle !== null && (shortest === null || cycle.length < shortest.length)) shortest = cycle
       yield members.length
     }
-    if (shortest !== null) note(kind, realTime, shortest, transactions, found)
+    if (shortest !== null) note(kind.name, realTime, shortest, transactions, found)
   }
 }
 
@@ -129,15 +136,27 @@ function cycleFrom(start: number, { name, antidependencies }: CycleKind, realTim
   return best
 }
 
-function noteAny(members: readonly number[], graph: Graph, transactions: readonly Transaction[], found: AnomalyList): void {
-  const start = members[0] as number
-  const cycle = shortestPath(graph, start, start, new Set(members), () => true) ?? []
-  const antidependencies = cycle.filter(({ kind }) => kind === 'rw').length
-  const kind = CYCLES[antidependencies === 0 ? (cycle.some((edge) => edge.kind === 'wr') ? 1 : 0) : antidependencies === 1 ? 2 : 3] as CycleKind
-  note(kind, cycle.some((edge) => edge.kind === 'realtime'), cycle, transactions, found)
+/**
+ * A cycle in which no anti-dependency follows another, which snapshot isolation forbids (Cerone and Gotsman 2016). Each transaction is two nodes: an
+ * anti-dependency leads to the odd one, and none leaves it. So a write skew hides nothing. Who appends to a key without seeing another append of it
+ * must have been the first of the two, even if no read shows their order.
+ */
+function snapshotCycle(graph: Graph, transactions: readonly Transaction[]): Dependency[] | null {
+  const appends = ({ from, key }: Dependency): boolean => transactions[from]?.steps.some((step) => step.kind === 'append' && step.key === key) === true
+  const doubled = graph.flatMap((edges, at) => {
+    const all = edges.map((edge): Dependency => (edge.kind === 'rw' && !appends(edge) ? { ...edge, from: 2 * at, to: 2 * edge.to + 1 } : { ...edge, from: 2 * at, to: 2 * edge.to }))
+    return [all, all.filter(({ to }) => to % 2 === 0).map((edge) => ({ ...edge, from: 2 * at + 1 }))]
+  })
+  return anyCycle(doubled)?.map((edge) => ({ ...edge, from: edge.from >> 1, to: edge.to >> 1 })) ?? null
 }
 
-function note({ name }: CycleKind, realTime: boolean, cycle: readonly Dependency[], transactions: readonly Transaction[], found: AnomalyList): void {
+function noteAny(cycle: readonly Dependency[], allowsSkew: boolean, transactions: readonly Transaction[], found: AnomalyList): void {
+  const count = (kind: DependencyKind): number => cycle.filter((edge) => edge.kind === kind).length
+  const name = count('rw') === 0 ? (count('wr') > 0 ? 'G1c' : 'G0') : count('rw') === 1 ? 'G-single' : 'G2'
+  note(name === 'G2' && allowsSkew ? (cycle.length === 2 ? 'G-single' : 'G-nonadjacent') : name, count('realtime') > 0, cycle, transactions, found)
+}
+
+function note(name: CycleName, realTime: boolean, cycle: readonly Dependency[], transactions: readonly Transaction[], found: AnomalyList): void {
   const of = (at: number): Transaction => transactions[at] as Transaction
   const members = cycle.map(({ from }) => of(from))
   const because = cycle.map((edge) => sentence(edge, of))

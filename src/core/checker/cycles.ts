@@ -1,8 +1,22 @@
 /** Cycles in graphs of dependencies: strongly connected components after Tarjan (1972), and short cycles by breadth-first search. */
-import type { Dependency, DependencyKind, Graph } from './dependencies'
+
+interface Arrow {
+  readonly from: number
+  readonly to: number
+  readonly kind: string
+}
+/** Edges by the node from which they lead. */
+type Graph<Edge> = readonly (readonly Edge[])[]
+
+/** A shortest cycle through one member of the smallest component; null if the graph has no cycle. */
+export function anyCycle<Edge extends Arrow>(graph: Graph<Edge>): Edge[] | null {
+  const [members = []] = components(graph, () => true).sort((a, b) => a.length - b.length)
+  const [start] = members
+  return start === undefined ? null : shortestPath(graph, start, start, new Set(members), () => true)
+}
 
 /** Components of at least two members, with the edges that `follows` accepts. Iterative: graphs are deep. */
-export function components(graph: Graph, follows: (kind: DependencyKind) => boolean): number[][] {
+export function components<Edge extends Arrow>(graph: Graph<Edge>, follows: (kind: Edge['kind']) => boolean): number[][] {
   const size = graph.length
   const order = new Int32Array(size).fill(-1)
   const low = new Int32Array(size)
@@ -46,10 +60,10 @@ export function components(graph: Graph, follows: (kind: DependencyKind) => bool
 }
 
 /** The shortest way from one member to another within a component, at most `edgesMax` long. */
-export function shortestPath(
-  graph: Graph, from: number, to: number, within: ReadonlySet<number>, follows: (kind: DependencyKind) => boolean, edgesMax = Infinity,
-): Dependency[] | null {
-  const arrived = new Map<number, Dependency | null>([[from, null]])
+export function shortestPath<Edge extends Arrow>(
+  graph: Graph<Edge>, from: number, to: number, within: ReadonlySet<number>, follows: (kind: Edge['kind']) => boolean, edgesMax = Infinity,
+): Edge[] | null {
+  const arrived = new Map<number, Edge | null>([[from, null]])
   let frontier = [from]
   for (let length = 0; frontier.length > 0 && length < edgesMax; length++) {
     const next: number[] = []
@@ -67,8 +81,8 @@ export function shortestPath(
   return null
 }
 
-function wayTo(arrived: ReadonlyMap<number, Dependency | null>, node: number): Dependency[] {
-  const way: Dependency[] = []
+function wayTo<Edge extends Arrow>(arrived: ReadonlyMap<number, Edge | null>, node: number): Edge[] {
+  const way: Edge[] = []
   for (let edge = arrived.get(node); edge !== undefined && edge !== null; edge = arrived.get(edge.from)) way.push(edge)
   return way.reverse()
 }

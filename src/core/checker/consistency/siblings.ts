@@ -1,0 +1,147 @@
+/**
+ * Keys that keep siblings: a read answers a list of values, and a write says `{value, replaces: [values]}`. Every acknowledged value is shown in the end, or was
+ * replaced by a writer that had seen it. Before the end, a read owes the values that its level promises.
+ */
+import type { History, Operation, ProcessId } from '../history'
+import { described } from '../linearizability/words'
+import { canonical, fieldOf, isList, type Value } from '../values'
+import { fine, unclear, violated, type ConsistencyName, type ConsistencyReport } from './report'
+
+export const SIBLING_CHECKS = ['linearizable', 'causal-convergence', 'read-your-writes', 'eventual-convergence'] as const satisfies readonly ConsistencyName[]
+export type SiblingCheck = (typeof SIBLING_CHECKS)[number]
+
+/** A read is checked against so many of the latest writes of its own process to its key. */
+const OWN_WRITES_MAX = 16
+
+/** For each process, where the latest write of it that is known was invoked. */
+type Past = ReadonlyMap<ProcessId, number>
+interface Write {
+  readonly operation: Operation
+  readonly replaces: readonly Write[]
+  readonly past: Past
+}
+/** What one process has to do with one key. */
+interface Reader {
+  /** Acknowledged writes that it has not been owed yet: those of the key from `next` on, and `pending`. */
+  next: number
+  pending: readonly Write[]
+  own: readonly Write[]
+  last: { readonly read: Operation; readonly shown: readonly Write[] } | null
+}
+interface Key {
+  readonly writes: Map<string, Write>
+  readonly acknowledged: Write[]
+  readonly readers: Map<ProcessId, Reader>
+  quietFrom: number
+}
+type Finding = readonly [sentence: string, evidence: readonly Operation[]]
+
+const isRead = ({ f }: Operation): boolean => f === 'get' || f === 'read'
+const listOf = (value: Value | undefined): readonly Value[] => (value === undefined || value === null ? [] : isList(value) ? value : [value])
+
+export const hasSiblings = ({ operations }: History): boolean =>
+  operations.some((each) => !isRead(each)) && operations.every((each) => isRead(each) || (fieldOf(each.input, 'value') !== undefined && isList(fieldOf(each.input, 'replaces') ?? null)))
+
+/** What `shown` has replaced, directly or not, back to the oldest of `sought`. */
+function replacedBy(shown: readonly Write[], sought: readonly Write[]): ReadonlySet<Write> {
+  const oldest = sought.reduce((least, { operation }) => Math.min(least, operation.invoked), Infinity)
+  const found = new Set(shown.flatMap(({ replaces }) => replaces))
+  for (const { operation, replaces } of found) if (operation.invoked > oldest) for (const each of replaces) found.add(each)
+  return found
+}
+
+function missing(shown: readonly Write[], owed: readonly Write[]): Write | undefined {
+  const hidden = owed.filter((each) => !shown.includes(each))
+  const replaced = replacedBy(shown, hidden)
+  return hidden.find((each) => !replaced.has(each))
+}
+
+const lost = (read: Operation, shown: readonly Write[], write: Write, more: readonly Operation[] = []): Finding => [
+  `${described(read)}: the value of ${described(write.operation)} is missing, and no writer of what is shown had seen it.`,
+  [read, write.operation, ...shown.map(({ operation }) => operation), ...more],
+]
+
+class Siblings {
+  readonly keys = new Map<string, Key>()
+  readonly #pasts = new Map<ProcessId, Past>()
+  readonly #check: SiblingCheck
+
+  constructor(check: SiblingCheck) {
+    this.#check = check
+  }
+
+  #of(operation: Operation): { readonly key: Key; readonly reader: Reader; readonly past: Map<ProcessId, number> } {
+    const name = canonical(operation.key)
+    const key: Key = this.keys.get(name) ?? { writes: new Map(), acknowledged: [], readers: new Map(), quietFrom: 0 }
+    const reader = key.readers.get(operation.process) ?? { next: 0, pending: [], own: [], last: null }
+    const past = new Map(this.#pasts.get(operation.process))
+    this.keys.set(name, key)
+    key.readers.set(operation.process, reader)
+    this.#pasts.set(operation.process, past)
+    return { key, reader, past }
+  }
+
+  /** False if its value was written before. */
+  write(operation: Operation): boolean {
+    const { key, reader, past } = this.#of(operation)
+    const { input, outcome, process, invoked, completed } = operation
+    const value = canonical(fieldOf(input, 'value') ?? null)
+    if (key.writes.has(value)) return false
+    const write = { operation, past: past.set(process, invoked), replaces: listOf(fieldOf(input, 'replaces')).flatMap((each) => key.writes.get(canonical(each)) ?? []) }
+    key.writes.set(value, write)
+    key.quietFrom = Math.max(key.quietFrom, outcome === 'ok' ? completed : invoked)
+    if (outcome !== 'ok') return true
+    key.acknowledged.push(write)
+    reader.own = [...reader.own, write].slice(-OWN_WRITES_MAX)
+    return true
+  }
+
+  read(read: Operation): Finding | null {
+    const { key, reader, past } = this.#of(read)
+    const values = listOf(read.output)
+    const shown = values.flatMap((each) => key.writes.get(canonical(each)) ?? [])
+    if (shown.length < values.length) return [`${described(read)}: nobody wrote that.`, [read]]
+    const replaced = replacedBy(shown, shown)
+    const stale = shown.find((each) => replaced.has(each))
+    if (stale) return [`${described(read)}: one of these values had replaced that of ${described(stale.operation)}.`, [read, ...shown.map(({ operation }) => operation)]]
+    for (const write of shown) for (const [process, at] of write.past) past.set(process, Math.max(at, past.get(process) ?? at))
+    const { last } = reader
+    const absent = missing(shown, this.#owed(key, reader, read, past))
+    reader.last = { read, shown }
+    return absent === undefined ? null : lost(read, shown, absent, last?.shown.includes(absent) === true ? [last.read] : [])
+  }
+
+  /** At the two stronger levels, the last read stands for all that was owed before it. */
+  #owed({ acknowledged }: Key, reader: Reader, read: Operation, past: Past): readonly Write[] {
+    if (this.#check === 'eventual-convergence') return []
+    if (this.#check === 'read-your-writes') return reader.own
+    const isOwed = ({ operation: { process, invoked, completed } }: Write): boolean =>
+      invoked <= (past.get(process) ?? -1) || (this.#check === 'linearizable' && completed < read.invoked)
+    const open = [...reader.pending, ...acknowledged.slice(reader.next)]
+    reader.next = acknowledged.length
+    reader.pending = open.filter((each) => !isOwed(each))
+    return [...reader.last?.shown ?? [], ...open.filter(isOwed)]
+  }
+}
+
+/** The last read of a process counts as final if it began after the last write of its key. */
+export function checkSiblings({ operations }: History, check: SiblingCheck): ConsistencyReport {
+  const siblings = new Siblings(check)
+  // A value can be shown once its write has begun, and is known to a reader once the read has ended.
+  const momentOf = (operation: Operation): number => (isRead(operation) ? operation.completed : operation.invoked)
+  for (const operation of operations.filter((each) => (isRead(each) ? each.outcome === 'ok' : each.outcome !== 'fail')).sort((a, b) => momentOf(a) - momentOf(b))) {
+    const found = isRead(operation) ? siblings.read(operation) : siblings.write(operation)
+    if (found === false) return unclear(check, `${described(operation)}: that value was written more than once.`)
+    if (found !== null && found !== true) return violated(check, ...found)
+  }
+  let doubt: string | null = null
+  for (const [name, { acknowledged, readers, quietFrom }] of siblings.keys) {
+    const finals = [...readers.values()].flatMap(({ last }) => (last !== null && last.read.invoked > quietFrom ? [last] : []))
+    if (finals.length === 0 && acknowledged.length > 0) doubt ??= `Key ${name} was not read after the last write of it.`
+    for (const { read, shown } of finals) {
+      const absent = missing(shown, acknowledged)
+      if (absent !== undefined) return violated(check, ...lost(read, shown, absent))
+    }
+  }
+  return doubt === null ? fine(check) : unclear(check, doubt)
+}
