@@ -30,9 +30,10 @@ describe('the nightly list', () => {
     expect(possibleCells('paxos')).toEqual(possibleCells('raft'))
     // Members that are fixed: neither that fault nor that phase.
     expect(possibleCells('pbft')).toHaveLength(20 * 4)
-    expect(DEEDS.filter((deed) => !possibleDeeds('raft').includes(deed))).toEqual(['view-change', 'misbehaviour-proved', 'equivocation', 'tentative-reply', 'tentative-undone'])
-    expect(DEEDS.filter((deed) => !possibleDeeds('paxos').includes(deed))).toEqual(['truncation', 'view-change', 'misbehaviour-proved', 'equivocation', 'tentative-reply', 'tentative-undone'])
-    expect(DEEDS.filter((deed) => !possibleDeeds('pbft').includes(deed))).toEqual(
+    const deeds = DEEDS.filter((deed) => deed !== 'refill' && deed !== 'siblings-read')
+    expect(deeds.filter((deed) => !possibleDeeds('raft').includes(deed))).toEqual(['view-change', 'misbehaviour-proved', 'equivocation', 'tentative-reply', 'tentative-undone'])
+    expect(deeds.filter((deed) => !possibleDeeds('paxos').includes(deed))).toEqual(['truncation', 'view-change', 'misbehaviour-proved', 'equivocation', 'tentative-reply', 'tentative-undone'])
+    expect(deeds.filter((deed) => !possibleDeeds('pbft').includes(deed))).toEqual(
       ['member-added', 'member-removed', 'config-change', 'truncation', 'lease-read', 'index-read', 'follower-read'],
     )
   })

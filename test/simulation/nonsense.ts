@@ -10,6 +10,7 @@ import { decodeFrame, encodeBody, encodeStatement, encodeStatementFrame, type Si
 import { Group } from '../../src/core/pbft/group'
 import * as pbftForms from '../../src/core/pbft/snapshot-meta'
 import * as raft from '../../src/core/raft'
+import * as quorum from '../../src/core/replication/quorum/messages'
 
 /** Frames that lies are made of. */
 const REMEMBERED_MAX = 200
@@ -43,6 +44,7 @@ function wordsOf(protocol: ProtocolName, liar: string, members: readonly string[
         { decode: paxosForms.decodeSnapshotMeta, encode: paxosForms.encodeSnapshotMeta },
       ],
     }
+    case 'quorum': return { decode: quorum.decodeMessage, encode: ({ life, message }: { life: number; message: quorum.Message }) => quorum.encodeMessage(life, message), inner: [] }
     case 'pbft': {
       const group = new Group('simulated', liar, members, signer)
       return {
@@ -90,6 +92,7 @@ class Twister {
 
   #value(value: unknown, share: number): unknown {
     if (value instanceof Uint8Array) return this.#bytes(value, share)
+    if (value instanceof Map) return new Map(this.#value([...value], share) as [])
     const isHit = this.#random.next() < share
     if (Array.isArray(value)) {
       const items = value.map((item) => this.#value(item, share))
@@ -167,6 +170,7 @@ export function talkingNonsense(inner: Protocol, { protocol, liar, members, sign
     recover: (config) => {
       const recovery = inner.recover(config)
       return {
+        ...(recovery.state && { state: recovery.state }),
         record: (record) => recovery.record(record),
         snapshot: (head) => recovery.snapshot(head),
         finish: () => {

@@ -2,7 +2,7 @@ export { MEMBER_KINDS, type Control, type ControlOutcome, type MemberChange, typ
 export {
   entriesKept, LEADER_OPTIONS, SNAPSHOT_AFTER_BYTES, withDefaults, type Operation, type OptionDescription, type OptionValue, type ProtocolDescription, type ValuesOf,
 } from './description'
-export { joinPositions, LEVELS, lineageOf, SessionPositions, type Demand, type DemandRefusal, type Level, type Position, type PositionVector, type Standing } from './levels'
+export { joinPositions, LEVELS, lineageOf, POSITION_STAMP, SessionPositions, type Demand, type DemandRefusal, type Level, type Position, type PositionVector, type Standing } from './levels'
 export type {
   Committed, Effects, Frame, LeadershipTerm, LogEntryView, MachineConfig, MachineEvent, MachineLimits, MachineRecovery, MachineStatus, Persist,
   ProposalRefusal, Protocol, ProtocolMachine, ProtocolName, ReadAnswer, RefusedProposal, SafeReads, Tentative,

@@ -7,6 +7,12 @@ export type Level = (typeof LEVELS)[number]
 /** Numbers by name; a missing name counts as 0. The store that gives out a vector decides what its names mean. */
 export type PositionVector = ReadonlyMap<string, number>
 
+/**
+ * The name under which a vector may carry the clock of a store. A session sends it at every level but `eventual`: else its own write could lose to a
+ * value that it has read before.
+ */
+export const POSITION_STAMP = '@stamp'
+
 /** How far a member has come: an index of the log, or a vector where there is no order. Positions of two lineages cannot be compared. */
 export type Position =
   | { readonly lineage: string; readonly index: number }
@@ -64,6 +70,8 @@ export class SessionPositions {
   }
 
   read(position: Position | null): void {
+    const stamp = position && 'vector' in position ? position.vector.get(POSITION_STAMP) : undefined
+    if (position && stamp !== undefined) this.written = joinPositions(this.written, { lineage: position.lineage, vector: new Map([[POSITION_STAMP, stamp]]) })
     this.seen = joinPositions(this.seen, position)
   }
 }

@@ -76,8 +76,10 @@ function drawStep(phase: Phase, kind: FaultKind, atMs: number, aim: Aim, random:
 }
 
 /** A read from a wrong place, and somebody who reads. */
-function drawReading(fault: FaultEvent & { readonly kind: 'misdirected-read' }, phase: Phase, { ids, electionMs }: Aim, random: Random): readonly FaultEvent[] {
+function drawReading(fault: FaultEvent & { readonly kind: 'misdirected-read' }, phase: Phase, { ids, electionMs, protocol }: Aim, random: Random): readonly FaultEvent[] {
   const draw = random.next()
+  // A store reads its disk only when it starts.
+  if (isStore(protocol)) return [{ ...fault, node: 'n1', untilMs: fault.atMs + electionMs }, { kind: 'crash', node: 'n1', atMs: fault.atMs, untilMs: fault.atMs + 1 }]
   if (draw < SENDER_SHARE) return [{ ...fault, node: 'leader' }]
   if (draw >= SENDER_SHARE + STARTING_SHARE || phase === 'state-transfer') return [fault]
   const node = pick(random, ids) ?? 'n1'

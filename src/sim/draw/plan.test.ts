@@ -26,7 +26,7 @@ describe('drawn plans', () => {
       const bad = new Set(byzantine.map((each) => each.node))
       for (const fault of faults) if (fault.kind === 'bit-rot' || fault.kind === 'misdirected-write') bad.add(fault.node)
       expect(bad.size).toBeLessThanOrEqual(adapterOf(protocol).faultsMax(nodes))
-      if (options.readMode === 'lease') expect(faults.some((fault) => fault.kind === 'pause' || fault.kind === 'clock-jump')).toBe(false)
+      if (options.readMode === 'lease' && !adapterOf(protocol).isLeaderless) expect(faults.some((fault) => fault.kind === 'pause' || fault.kind === 'clock-jump')).toBe(false)
     }
   })
 

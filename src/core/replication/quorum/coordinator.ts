@@ -2,8 +2,8 @@
  * Carries out the requests that this member was asked, each in up to two rounds: ask R members, then store at W. The coordinator merges every answer
  * into its own replica and counts itself in both rounds: nothing that it says leaves before its own disk holds it.
  */
-import { coversAll, EMPTY_VECTOR, join, type Vector } from '../../clock'
-import type { StoreOutcome, StoreRequest } from '../../machine'
+import { coversAll, EMPTY_VECTOR, HybridClock, join, numberOf, type Vector } from '../../clock'
+import { POSITION_STAMP, type StoreOutcome, type StoreRequest } from '../../machine'
 import { BARE, encodeReply, type Query, type Reply } from '../../statemachine'
 import { changed, changeOf, keyOf, nameAsked, nameChanged, nameOf, openContext, replyTo, Requests, type Write } from '../keys'
 import { needsMeeting, setsMeet } from './description'
@@ -47,14 +47,18 @@ export class Coordinator {
     this.#setsMeet = setsMeet(member.quorums, member.config.members.length)
   }
 
-  request(request: StoreRequest): void {
+  request(stamped: StoreRequest): void {
     const member = this.#member
+    const stamp = numberOf(stamped.after, POSITION_STAMP)
+    const request = { ...stamped, after: new Map(stamped.after) }
+    request.after.delete(POSITION_STAMP)
     const asked = request.kind === 'query' ? Requests.ofQuery(request.bytes) : Requests.ofCommand(request.bytes)
     if (asked.kind === 'reply') return this.#end(request, answered(asked.reply))
     if (needsMeeting(request.level) && !this.#setsMeet) return this.#end(request, { kind: 'level-refused' })
     if (![...request.after.keys()].every((id) => member.isMember(id))) return this.#end(request, { kind: 'other-lineage' })
     if (!member.isServing) return this.#end(request, { kind: 'not-yet' })
     if (this.#bytes > ROUNDS_BYTES_MAX) return this.#end(request, { kind: 'busy' })
+    if (HybridClock.isPossible(stamp, 0)) member.replica.clock.see(stamp)
     if (asked.kind === 'write') this.#prepare(request, asked)
     else this.#query(request, asked.query)
   }
@@ -211,6 +215,7 @@ export class Coordinator {
   }
 
   #end({ token }: StoreRequest, outcome: StoreOutcome): void {
-    this.#member.out.answer(token, outcome)
+    const { out, replica } = this.#member
+    out.answer(token, outcome.kind === 'answered' ? { ...outcome, vector: new Map(outcome.vector).set(POSITION_STAMP, replica.clock.last) } : outcome)
   }
 }

@@ -5,7 +5,7 @@ import type { StoreHost } from '../../../core/machine'
 import { highestStamp, type KeyState } from '../../../core/replication/keys'
 import { readEntry, RECORDS, type QuorumMachine } from '../../../core/replication/quorum'
 import type { Version } from '../../../core/statemachine'
-import { LastSeen, type NodeView, type World } from '../../invariant'
+import type { NodeView, World } from '../../invariant'
 
 export type Node = NodeView<StoreHost<QuorumMachine>>
 
@@ -34,7 +34,7 @@ export class Disks {
   stored: Stored[] = []
   readonly #writes = new Map<string, Map<number, Write>>()
   readonly #keys = new Map<string, Map<string, Held>>()
-  readonly #read = new LastSeen<number>()
+  readonly #read = new Map<string, number>()
 
   static of({ nodes }: World): Disks {
     const disks = SHARED.get(nodes) ?? new Disks()
@@ -52,24 +52,29 @@ export class Disks {
     return within(this.#keys, `${node.id} ${refills}`)
   }
 
-  step(node: Node): void {
-    const { durable = [] } = node
-    this.stored = []
-    for (const { type, payload } of durable.slice(this.#read.replace(node, durable.length) ?? 0)) {
-      if (type !== RECORDS.state) continue
+  /** The states that have become durable since the last step of the node. */
+  unread({ id, durable = [] }: Node): readonly Pick<Stored, 'name' | 'state'>[] {
+    return durable.slice(this.#read.get(id) ?? 0).filter(({ type }) => type === RECORDS.state).map(({ payload }) => {
       const reader = new ByteReader(payload)
       // The number that the host gave the record.
       reader.varint()
-      const { name, state } = readEntry(reader)
-      this.#note(node, name, state)
-    }
+      return readEntry(reader)
+    })
+  }
+
+  step(node: Node): void {
+    const count = node.durable?.length ?? 0
+    this.stored = []
+    if (this.#read.get(node.id) === count) return
+    for (const { name, state } of this.unread(node)) this.#note(node, name, state)
+    this.#read.set(node.id, count)
   }
 
   /** A crash may have kept records that were not known to be durable. */
   restart(node: Node): void {
     const { keys } = node.machine.store.member.replica
     this.stored = []
-    this.#read.replace(node, node.durable?.length ?? 0)
+    this.#read.set(node.id, node.durable?.length ?? 0)
     for (const name of keys.names()) this.#note(node, name, keys.get(name))
   }
 

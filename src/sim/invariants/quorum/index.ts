@@ -45,8 +45,8 @@ const nothingLost = invariant('Nothing Lost', (disks, nodes) => {
   return {
     afterAcknowledged: (node, operation, vector) => {
       const [name, dot] = [nameChanged(operation), { writer: node.id, number: numberOf(vector, node.id) }]
-      // Its own disk is read after this step.
-      const holders = nodes.filter((each) => each === node || isOn(each, name, dot))
+      if (dot.number === 0) return null
+      const holders = nodes.filter((each) => isOn(each, name, dot) || disks.unread(each).some((entry) => entry.name === name && covers(entry.state.context, dot)))
       if (holders.length > 1) confirmed.push({ name, dot, holders })
       return holders.length >= node.machine.store.member.quorums.write ? null : `${node.id} acknowledged ${dotText(dot)} of ${keyOf(name)}, which only ${holders.length} disks hold.`
     },
