@@ -15,6 +15,7 @@ const PARTS = {
   crashes: { argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '500' } },
   kills: { argv: vitest('test/integration/history-crash.test.ts', 'test/integration/wal-release.test.ts'), env: { KILLS: '100' } },
   histories: { argv: vitest('test/integration/histories.test.ts'), env: { HISTORY_ROUNDS: '3' } },
+  probes: { argv: vitest('test/integration/probe-kinds.test.ts', 'test/integration/hosts/probe.test.ts'), env: { PROBE_SECONDS: '60' } },
   strangers: { argv: vitest('test/integration/strangers'), env: { STRANGERS_SECONDS: '600' } },
   hosts: { argv: vitest('test/integration/hosts/histories.test.ts'), env: { HOSTS_ROUNDS: '20' } },
   'known-hosts': { argv: vitest('src/main/ssh/known-hosts/remember.test.ts'), env: { KNOWN_HOSTS_KILLS: '200' } },

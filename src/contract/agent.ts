@@ -9,6 +9,7 @@ import { VITAL_NAMES, type NodeObservation } from '../core/observation'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../core/protocols'
 import { protocolOptions } from './fields'
 import { loadSampleSchema, loadSettingsSchema } from './load'
+import { probeNewsSchema, probePlanSchema } from './probe'
 
 const TEXT_CHARACTERS_MAX = 4_096
 const LIST_MAX = 64
@@ -101,6 +102,9 @@ const startLoad = v.object({
 })
 export type LoadStart = Readonly<v.InferOutput<typeof startLoad>>
 
+const startProbe = v.object({ ...v.pick(startLoad, ['protocol', 'members', 'credentialsFile', 'clientKeyFile']).entries, kind: v.literal('start-probe'), plan: probePlanSchema })
+export type ProbeStart = Readonly<v.InferOutput<typeof startProbe>>
+
 /** What a node does to its own outgoing messages, per peer. Peers not named are left alone. */
 const linkRule = v.object({
   to: name, cut: v.boolean(), latencyMs: between(0, 600_000), jitterMs: between(0, 600_000), loss: between(0, 1), bytesPerSecondMax: v.nullable(between(1, 1e12)),
@@ -125,6 +129,9 @@ const control: v.GenericSchema<unknown, Control> = v.variant('kind', [
 const toAgent = v.variant('kind', [
   startNode,
   startLoad,
+  startProbe,
+  /** Ends the load of a probe. `disturbed`: faults of somebody else are in force. `given-up`: only remove the keys. */
+  v.object({ kind: v.literal('end-probe'), cluster: v.picklist(['whole', 'disturbed', 'given-up']) }),
   v.object({ kind: v.literal('observe'), id: whole(0) }),
   /** Replaces all rules in force. */
   v.object({ kind: v.literal('link-rules'), rules: list(linkRule) }),
@@ -231,6 +238,7 @@ const fromAgent = v.variant('kind', [
   v.object({ kind: v.literal('changed') }),
   v.object({ kind: v.literal('control-outcome'), id: v.number(), outcome }),
   v.object({ kind: v.literal('load-sample'), sample: loadSampleSchema }),
+  v.object({ kind: v.literal('probe-news'), news: probeNewsSchema }),
   /** The process is about to end, and why. */
   v.object({ kind: v.literal('failed'), code: v.picklist(FAILURES), message: text, hint: text }),
   v.object({ kind: v.literal('log'), level: v.picklist(['info', 'warn', 'error']), text }),

@@ -17,6 +17,10 @@ export const CONSOLE_SENTENCES = {
   'event.cluster-attached': '{cluster} was attached.',
   'event.load-started': 'A load was started: {clients} clients.',
   'event.load-stopped': 'The load was stopped.',
+  'event.probe-started': 'A probe of the level {level} was started, for {seconds} s.',
+  'event.probe-kept': 'The probe found the level {level} kept.',
+  'event.probe-broken': 'The probe found the level {level} broken.',
+  'event.probe-undecided': 'The probe of the level {level} ended undecided.',
 
   'event.node-kill': '{name} was killed (SIGKILL).',
   'event.node-stop': '{name} was stopped.',

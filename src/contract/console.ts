@@ -6,6 +6,7 @@ import { historyContract } from './history'
 import { hostsContract } from './hosts'
 import { incidentsContract } from './incidents'
 import { loadContract } from './load'
+import { probeContract } from './probe'
 import { receiversContract } from './receivers'
 import { sandboxContract } from './sandbox'
 import { silencesContract } from './silences'
@@ -15,6 +16,7 @@ export const consoleContract = {
   ...clustersContract,
   ...sandboxContract,
   ...loadContract,
+  ...probeContract,
   ...enginesContract,
   ...hostsContract,
   ...historyContract,

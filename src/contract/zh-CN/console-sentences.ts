@@ -15,6 +15,10 @@ export default {
   'event.cluster-attached': '已接入 {cluster}。',
   'event.load-started': '已开始施加负载：{clients} 个客户端。',
   'event.load-stopped': '负载已停止。',
+  'event.probe-started': '已开始探测一致性级别 {level}，持续 {seconds} 秒。',
+  'event.probe-kept': '探测结果：一致性级别 {level} 得到满足。',
+  'event.probe-broken': '探测结果：一致性级别 {level} 被违反。',
+  'event.probe-undecided': '对一致性级别 {level} 的探测已结束，无法判定。',
 
   'event.node-kill': '{name} 被强制终止（SIGKILL）。',
   'event.node-stop': '{name} 已停止。',

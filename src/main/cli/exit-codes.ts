@@ -38,4 +38,4 @@ Exit codes:
   4  observe: no quorum, or stopped
   5  a certificate, key, user or password was rejected, or another engine answers
   6  the console could not carry out the command
-  check has its own: see quorate check --help; so has data: see quorate data --help`
+  check has its own: see quorate check --help; so have data and probe`

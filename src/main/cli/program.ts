@@ -10,6 +10,7 @@ import { dataOption, type Finish } from './fault-command'
 import { maelstromCommand } from './maelstrom'
 import { observeCommand } from './observe-command'
 import { failed, type Outcome } from './outcome'
+import { probeCommand } from './probe/probe-command'
 import { parseInteger } from './quantities'
 import { simCommand } from './sim'
 import { hostsCommand, sshDebugCommand } from './hosts-command'
@@ -67,6 +68,7 @@ export async function runProgram(argv: readonly string[], options: ProgramOption
     .addCommand(serveCommand(options, finish))
     .addCommand(observeCommand(options.dataDirectory, options.environment, () => ({ out: options.write.out, stop: options.simulator.stop() }), finish))
     .addCommand(checkCommand(options.write.err, finish))
+    .addCommand(probeCommand(options.dataDirectory, finish))
     .addCommand(clusterCommand(options, finish))
     .addCommand(hostsCommand(finish))
     .addCommand(sshDebugCommand(finish))
@@ -89,8 +91,8 @@ ${EXIT_CODES_HELP}`)
     await program.parseAsync([...argv], { from: 'user' })
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error
-    // 2 is a verdict of check.
-    return error.exitCode === 0 ? EXIT.ok : argv[0] === 'check' ? EXIT.unreadable : EXIT.usage
+    // 2 is a verdict of check and of probe.
+    return error.exitCode === 0 ? EXIT.ok : argv[0] === 'check' || argv[0] === 'probe' ? EXIT.unreadable : EXIT.usage
   }
   if (outcome.stdout !== undefined) options.write.out(outcome.stdout)
   if (outcome.stderr !== undefined) options.write.err(outcome.stderr)

@@ -26,6 +26,8 @@ import { hostHandlers } from './host-handlers'
 import { takeUpNotices } from './left-notices'
 import { createLive, watchForSleep, type Live, type Settled, type SleepWatch } from './live'
 import type { Badge, ConsoleOptions } from './options'
+import type { Probes } from './probe'
+import { openProbes } from './probe-handlers'
 import { Recorder } from './recorder'
 import { followNetworks, Hosts, localHost, type Roaming } from './hosts'
 import { openNetwork, removeDeadTunnels, Tunnels } from '../ssh'
@@ -82,6 +84,7 @@ export class ConsoleService {
   private readonly desk: QuestionDesk
   private readonly ways = createWays()
   private readonly sandbox: Sandbox
+  private readonly probes: Probes
   private readonly engines: Engines
   private readonly usedHosts: UsedHosts
   private readonly sleep: SleepWatch
@@ -130,6 +133,7 @@ export class ConsoleService {
       programs: options.programs, version: options.version, log, tell: this.ways.tell,
     })
     this.sandbox = this.openSandbox()
+    this.probes = openProbes(this.sandboxOptions(), this.live, this.recorder.health)
     this.engines = this.openEngines()
     this.usedHosts = this.openUsedHosts()
     this.sleep = watchForSleep({ nowMs, onBeat: () => { this.recorder.health.tick(); this.live.tick() }, onGap: (fromMs, toMs) => this.slept(fromMs, toMs) })
@@ -202,7 +206,7 @@ export class ConsoleService {
     this.usedHosts.close()
     if (options.onlyRecords !== true) recorder.event(consoleEvent('console-stopped', 'event.console-stopped', { atMs: options.nowMs(), clusterId: null }))
     const timer = new Promise<void>((resolve) => void setTimeout(resolve, STOP_TIMEOUT_MS).unref())
-    await Promise.race([this.sandbox.close(), timer])
+    await Promise.race([this.probes.close().then(() => this.sandbox.close()), timer])
     this.hosts.close()
     for (const channel of this.channels) channel.close()
     await this.commandSocket?.close()
@@ -389,6 +393,7 @@ export class ConsoleService {
       ...clusterHandlers({ registry, live, lists }),
       ...sandboxHandlers(this.sandboxOptions()),
       ...loadHandlers(this.sandboxOptions()),
+      ...this.probes.handlers,
       ...hostHandlers({ desk: this.desk, ways: this.ways, used: this.usedHosts }),
       ...engines.handlers,
       ...recorder.handlers,

@@ -1,17 +1,20 @@
-/** The entry of a node process. The first message decides whether it is a node or a load generator. */
+/** The entry of a node process. The first message decides whether it is a node, a load generator or the clients of a probe. */
 import { AssertionError, unreachable, type Failure } from '../../core/base'
 import type { ControlOutcome } from '../../core/machine'
-import { parseToAgent, type AgentFailureCode, type Behaviour, type GroupControl, type LinkRule, type LoadStart, type NodeStart, type PeerAddress, type ToAgent } from '../../contract/agent'
+import { parseToAgent, type AgentFailureCode, type Behaviour, type GroupControl, type LinkRule, type LoadStart, type NodeStart, type PeerAddress, type ProbeStart, type ToAgent } from '../../contract/agent'
+import { connectCluster } from '../client'
 import { commandSigner, readPrivateKey } from '../signer'
 import { readCredentials } from '../trust'
 import { openConsoleChannel } from './console-channel'
 import { AGENT_PROCESS_LIMITS } from './limits'
 import { LoadGenerator } from './load'
 import { startNode, type RunningNode } from './node'
+import { Prober } from './probe/prober'
 
 const EXIT = { stopped: 0, failed: 1, abandoned: 2 } as const
 
 type Role = { readonly kind: 'none' } | { readonly kind: 'starting' } | { readonly kind: 'node'; readonly node: RunningNode } | { readonly kind: 'load'; readonly load: LoadGenerator }
+  | { readonly kind: 'probe'; readonly prober: Prober }
 
 let role: Role = { kind: 'none' }
 /** Rules that came before the node was up hold from its first frame on. */
@@ -52,6 +55,7 @@ function receive(message: ToAgent): void {
       else failed({ code: 'bad-start', message: 'This process runs already.', hint: 'Start another process for another node.' })
       return
     case 'start-load':
+    case 'start-probe':
       if (role.kind === 'none') startAsLoad(message)
       else failed({ code: 'bad-start', message: 'This process runs already.', hint: 'Start another process for the load.' })
       return
@@ -80,6 +84,9 @@ function receive(message: ToAgent): void {
       return
     case 'load-settings':
       if (role.kind === 'load') role.load.adjust(message.settings)
+      return
+    case 'end-probe':
+      if (role.kind === 'probe') role.prober.end(message.cluster)
       return
     case 'stop':
       end(EXIT.stopped)
@@ -110,7 +117,7 @@ function startAsNode(start: NodeStart): void {
   }, (error: unknown) => { throw error })
 }
 
-function startAsLoad(start: LoadStart): void {
+function startAsLoad(start: LoadStart | ProbeStart): void {
   clearTimeout(patience)
   const credentials = readCredentials(start.credentialsFile)
   if (!credentials.ok) {
@@ -120,6 +127,11 @@ function startAsLoad(start: LoadStart): void {
   const key = start.clientKeyFile === undefined ? null : readPrivateKey(start.clientKeyFile)
   if (key?.ok === false) {
     failed({ code: 'bad-start', message: `The clients cannot sign: ${key.error.message}`, hint: 'Put the key file of the clients back, or delete the cluster and create it again.' })
+    return
+  }
+  if (start.kind === 'start-probe') {
+    const cluster = connectCluster({ credentials: credentials.value, members: start.members, protocol: start.protocol, ...(key && { signCommand: commandSigner(key.value) }) })
+    role = { kind: 'probe', prober: new Prober(cluster, start.plan, channel) }
     return
   }
   role = { kind: 'load', load: new LoadGenerator(start, credentials.value, key && commandSigner(key.value), (sample) => { channel.send({ kind: 'load-sample', sample }) }) }
@@ -148,6 +160,7 @@ function finish(code: number): void {
   const leave = (): void => { channel.flush(() => { process.exit(code) }) }
   if (role.kind === 'node') role.node.stop(leave)
   else if (role.kind === 'load') role.load.stop(leave)
+  else if (role.kind === 'probe') role.prober.stop(leave)
   else leave()
 }
 

@@ -56,7 +56,7 @@ export async function startLocalCluster(page: Page): Promise<void> {
   await expect(sentence(page)).toHaveText(QUORATE, { timeout: 30_000 })
 }
 
-export async function goToLab(page: Page, part: 'Cockpit' | 'Links' | 'Options'): Promise<void> {
+export async function goToLab(page: Page, part: 'Cockpit' | 'Links' | 'Options' | 'Probe'): Promise<void> {
   await goTo(page, 'Lab')
   await page.getByRole('radio', { name: part }).click()
 }

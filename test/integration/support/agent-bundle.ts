@@ -6,7 +6,7 @@ const root = path.resolve(import.meta.dirname, '../../..')
 
 /** Bundles the node process with one of our planted bugs in it, into one file, and gives its path. */
 export const buildPlantedAgent = (bug: string): Promise<string> =>
-  bundle(path.join(root, 'out/test-agent-planted'), 'test/integration/support/planted-agent.ts', { define: { __BUG__: JSON.stringify(bug) }, plugins: [plantedBugs()] })
+  bundle(path.join(root, 'out/test-agent-planted', bug), 'test/integration/support/planted-agent.ts', { define: { __BUG__: JSON.stringify(bug) }, plugins: [plantedBugs()] })
 
 /** What tries to get into a cluster without a key. */
 export const buildStranger = async (): Promise<string> => bundle(path.join(root, 'out/test-stranger'), 'test/integration/strangers/stranger.ts')

@@ -1,3 +1,5 @@
 export type { ClusterFile } from './cluster-file'
+export { startProbeClients } from './cluster-load'
 export { placesOf } from './copies'
+export { NODE_FAULT } from './faults-in-force'
 export { Sandbox } from './sandbox'

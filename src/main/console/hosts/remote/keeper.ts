@@ -170,7 +170,7 @@ export class Keeper {
     }
     if (message.kind === 'start-node' && running.startedWith === null) this.keepBacklog(name, running.agent)
     if (message.kind === 'start-node') running.startedWith = message
-    running.isLoad ||= message.kind === 'start-load'
+    running.isLoad ||= message.kind === 'start-load' || message.kind === 'start-probe'
     running.agent.post(message)
     return ok(null)
   }

@@ -19,12 +19,15 @@ import MemberStrip from './MemberStrip.vue'
 import OperationProgress from './OperationProgress.vue'
 import OptionsTab from './OptionsTab.vue'
 import PartitionEditor from './PartitionEditor.vue'
+import ProbeBar from './probe/ProbeBar.vue'
+import ProbeTab from './probe/ProbeTab.vue'
+import { useProbe } from './probe/useProbe'
 import { faultRows } from './faults'
 import { linkFaultOf } from './model'
 import { useLoad } from './useLoad'
 import { useSteady } from '../../composables/moments/useSteady'
 
-const VIEWS = ['cockpit', 'links', 'options'] as const
+const VIEWS = ['cockpit', 'links', 'options', 'probe'] as const
 const props = defineProps<{ clusterId: string }>()
 const { t, locale } = useI18n()
 const time = useTime()
@@ -34,6 +37,7 @@ const incidents = useIncidents()
 const derivation = useDerivation(() => props.clusterId)
 const sandbox = useSandbox(props.clusterId)
 const load = useLoad(props.clusterId)
+const probe = useProbe(props.clusterId, sandbox.state)
 
 const view = ref<(typeof VIEWS)[number]>('cockpit')
 const views = computed(() => VIEWS.map((value) => ({ value, text: t(`cockpit.views.${value}`) })))
@@ -78,8 +82,9 @@ useCommands(computed(() => {
     <FailureNotice v-if="sandbox.failure.value" :words="tellFailure(sandbox.failure.value)" :title="t('lab.unavailable')" />
     <div class="bar">
       <Segmented v-model="view" class="views" :label="t('cockpit.view')" :options="views" />
-      <template v-if="time.isLive">
-        <Button v-if="phase === 'stopped' && view !== 'options'" variant="primary" :busy="sandbox.busy.value.has('life')" @press="sandbox.start">{{ t('lab.life.start') }}</Button>
+      <Button v-if="time.isLive && phase === 'stopped' && view !== 'options'" variant="primary" :busy="sandbox.busy.value.has('life')" @press="sandbox.start">{{ t('lab.life.start') }}</Button>
+      <ProbeBar v-if="time.isLive && view === 'probe'" :probe="probe" :disabled="notRunning" />
+      <template v-else-if="time.isLive">
         <LoadButton :load="load" :disabled="notRunning" />
         <Button :disabled="held || sandbox.faults.value.length === 0" :busy="sandbox.busy.value.has('healAll')" @press="sandbox.healAll"><template #icon><HeartPulse :size="13" aria-hidden="true" /></template>{{ t('lab.faults.healAll') }}</Button>
       </template>
@@ -89,7 +94,8 @@ useCommands(computed(() => {
       <template #actions><Button size="s" :disabled="notRunning" :busy="sandbox.busy.value.has('upgrade')" @press="sandbox.upgrade">{{ t('lab.life.upgrade') }}</Button></template>
     </Notice>
     <OperationProgress v-if="time.isLive && sandbox.state.value" :state="sandbox.state.value" :disabled="held" :busy="sandbox.busy.value.has('cancel')" @cancel="sandbox.cancel" />
-    <div v-if="view !== 'options'" class="cockpit">
+    <ProbeTab v-if="view === 'probe'" :probe="probe" @moment="view = 'cockpit'" />
+    <div v-else-if="view !== 'options'" class="cockpit">
       <section class="bench" :aria-label="t('lab.drawing')">
         <LabDrawing v-if="nodes.length" :sandbox="sandbox" :nodes="nodes" :links="links" :aim="view === 'links' ? aim : null" :disabled="notRunning" @aim="onAim" @split="onSplit" />
         <EmptyState v-else :title="t('page.nothingHeard')" :text="t('page.nothingHeardHint')" />

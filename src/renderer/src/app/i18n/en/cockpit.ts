@@ -2,6 +2,7 @@ export default {
   cockpit: {
     view: 'Part of the Lab',
     views: {
+      probe: 'Probe',
       cockpit: 'Cockpit',
       links: 'Links',
       options: 'Options',

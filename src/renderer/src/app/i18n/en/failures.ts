@@ -64,6 +64,9 @@ export default {
   'agent-changed': { text: 'Quorate’s program on the host was changed. It was not started.', hint: 'Find out who changed it, then remove it there and try again.' },
 
   'nothing-to-do': { text: 'Nothing to change.', hint: 'Choose other values.' },
+  'needs-yes': { text: 'Faults on other hosts need your consent.', hint: 'Agree to them, or probe without faults.' },
+  'needs-agreement': { text: 'This needs members that agree on one order.', hint: 'Choose a weaker level, or a cluster with a leader.' },
+  'level-refused': { text: 'This cluster cannot give that consistency level.', hint: 'Choose a weaker level.' },
   'needs-stop': { text: 'This option changes on all members at once, while the cluster is stopped.', hint: 'Stop the cluster, change it, and start it again.' },
   'would-lose-quorum': { text: 'The cluster cannot spare a member now.', hint: 'Bring back the members that do not answer; a cluster that tolerates no failure is stopped, changed, and started again.' },
 

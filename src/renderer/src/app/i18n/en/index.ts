@@ -10,9 +10,10 @@ import cockpit from './cockpit'
 import options from './options'
 import pages from './pages'
 import routes from './routes'
+import probe from './probe'
 import screens from './screens'
 import shell from './shell'
 import simulator from './simulator'
 import vitals from './vitals'
 
-export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...incidents, ...simulator, ...vitals, failures, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }
+export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...member, ...hosts, ...incidents, ...simulator, ...vitals, failures, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }

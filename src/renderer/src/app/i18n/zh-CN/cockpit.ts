@@ -5,6 +5,7 @@ export default {
   cockpit: {
     view: '实验室的部分',
     views: {
+      probe: '探测',
       cockpit: '驾驶舱',
       links: '链路',
       options: '选项',

@@ -66,6 +66,9 @@ export default {
   'agent-changed': { text: '主机上的 Quorate 程序被改动过，因此没有启动。', hint: '请查明是谁改动的，删除它后重试。' },
 
   'nothing-to-do': { text: '已经是这样了。', hint: '请选择其他值。' },
+  'needs-yes': { text: '在其他主机上制造故障需要你的同意。', hint: '请同意，或进行不带故障的探测。' },
+  'needs-agreement': { text: '这需要成员就同一顺序达成一致。', hint: '请选择较弱的级别，或使用有领导者的集群。' },
+  'level-refused': { text: '该集群无法提供这一一致性级别。', hint: '请选择较弱的级别。' },
   'needs-stop': { text: '这一项必须在没有成员运行时为全体一起更改。', hint: '请停止集群，更改后再启动。' },
   'would-lose-quorum': { text: '集群目前不能暂时失去任何成员。', hint: '请恢复没有应答的成员；不能容忍失效的集群需要停止、更改，再启动。' },
 

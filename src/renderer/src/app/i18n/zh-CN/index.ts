@@ -8,10 +8,11 @@ import cockpit from './cockpit'
 import options from './options'
 import pages from './pages'
 import routes from './routes'
+import probe from './probe'
 import screens from './screens'
 import shell from './shell'
 import simulator from './simulator'
 import ui from './ui'
 import vitals from './vitals'
 
-export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...member, ...hosts, ...incidents, ...simulator, ...vitals, failures, sentences: CHINESE.sentences }
+export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...member, ...hosts, ...incidents, ...simulator, ...vitals, failures, sentences: CHINESE.sentences }

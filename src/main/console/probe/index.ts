@@ -1,0 +1,2 @@
+export { Probes } from './probes'
+export type { Target } from './target'

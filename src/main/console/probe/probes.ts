@@ -1,0 +1,83 @@
+/** The newest probe of each cluster, and the handlers of contract/probe.ts. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { isUnderWay } from '../../../contract/operations'
+import type { probeContract, ProbeRefusal, ProbeRun, ProbeWanted } from '../../../contract/probe'
+import { fail, ok, type Result } from '../../../core/base'
+import { offersLevel } from '../../../core/protocols'
+import type { Handlers } from '../../../wire/handlers'
+import { Run } from './run'
+import type { Target } from './target'
+
+/** How long a console that ends waits for its probes to undo their faults. */
+const CLOSE_TIMEOUT_MS = 1_500
+
+export interface ProbesOptions {
+  readonly target: (clusterId: string) => Target | null
+  readonly nowMs: () => number
+  /** Called when a probe begins. What it returns is called when the probe is done. */
+  readonly onStart: (run: ProbeRun) => (run: ProbeRun) => void
+}
+
+export class Probes {
+  private readonly options: ProbesOptions
+  private readonly runs = new Map<string, Run>()
+  private readonly watchers = new Set<{ readonly clusterId: string; readonly push: (run: ProbeRun) => void }>()
+
+  constructor(options: ProbesOptions) {
+    this.options = options
+  }
+
+  readonly handlers: Handlers<typeof probeContract> = {
+    'probe.start': (wanted) => {
+      const run = this.start(wanted)
+      return run.ok ? ok(null) : run
+    },
+    'probe.run': async (wanted, { signal }) => {
+      const run = this.start(wanted)
+      if (!run.ok) return run
+      signal.addEventListener('abort', () => run.value.cancel())
+      return ok(await run.value.ended)
+    },
+    'probe.cancel': ({ clusterId }) => {
+      this.runs.get(clusterId)?.cancel()
+      return ok(null)
+    },
+    'probe.watch': ({ clusterId }, { push }) => {
+      const watcher = { clusterId, push }
+      push(this.runs.get(clusterId)?.state ?? null)
+      this.watchers.add(watcher)
+      return ok(() => void this.watchers.delete(watcher))
+    },
+  }
+
+  async close(): Promise<void> {
+    for (const run of this.runs.values()) run.cancel()
+    await Promise.race([Promise.all([...this.runs.values()].map(({ ended }) => ended)), sleep(CLOSE_TIMEOUT_MS, null, { ref: false })])
+  }
+
+  private start({ clusterId, settings, isConfirmed }: ProbeWanted): Result<Run, ProbeRefusal> {
+    const { nowMs, onStart } = this.options
+    const target = this.options.target(clusterId)
+    if (target === null) return fail('not-a-sandbox', 'Quorate does not run this cluster.', 'Probe a cluster that Quorate has created.')
+    const { phase, protocol, options, nodes, operation } = target.state()
+    const offered = offersLevel(protocol, settings.consistency, options, nodes.length)
+    if (!offered.ok) return offered
+    if (phase !== 'running') return fail('not-running', `The cluster is ${phase}.`, 'Probe it once it runs.')
+    if (isUnderWay(operation)) return fail('wrong-state', 'The cluster is being changed.', 'Probe it once that is done.')
+    if ((this.runs.get(clusterId)?.state.phase ?? 'done') !== 'done') return fail('wrong-state', 'A probe of this cluster runs already.', 'Wait for it, or cancel it.')
+    const hosts = [...new Set(nodes.flatMap(({ host }) => host ?? []))]
+    if (hosts.length > 0 && settings.faults.length > 0 && !isConfirmed) {
+      return fail('needs-yes', `The probe would disturb members on ${hosts.join(', ')}.`, 'Agree with --yes, or probe with --faults none.')
+    }
+    for (const known of this.runs.keys()) if (this.options.target(known) === null) this.runs.delete(known)
+    const run = new Run(target, settings, nowMs, (state) => this.tell(state))
+    this.runs.set(clusterId, run)
+    this.tell(run.state)
+    void run.ended.then(onStart(run.state))
+    return ok(run)
+  }
+
+  private tell(run: ProbeRun): void {
+    for (const { clusterId, push } of this.watchers) if (clusterId === run.clusterId) push(run)
+  }
+}

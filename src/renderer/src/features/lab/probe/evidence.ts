@@ -1,0 +1,42 @@
+/** Lays out the smallest failing part: a lane for each client, requests in the order of their beginnings and ends. Distances tell order, not time. */
+import type { ProbeRequest } from '../../../../../contract/probe'
+
+export const SIZES = { marginPx: 84, lanePx: 84, boxPx: 30, gapPx: 26, characterPx: 7.4, widthPxMin: 720 } as const
+
+export interface Box {
+  readonly request: ProbeRequest
+  readonly label: string
+  readonly y: number
+  left: number
+  right: number
+}
+
+const middle = ({ left, right }: Box): number => (left + right) / 2
+const hasRead = (read: ProbeRequest, write: ProbeRequest): boolean => read.f === 'get' && write.f === 'put' && read.key === write.key && write.values.some((value) => read.values.includes(value))
+
+/** From the end of a write to the beginning of a read of its value. Within a lane it arches over what lies between. */
+function arrow(write: Box, read: Box): string {
+  const [leaves, enters] = [Math.sign(read.y - write.y) || -1, Math.sign(write.y - read.y) || -1]
+  const [x0, y0, x1, y1] = [write.right - 8, write.y + leaves * SIZES.boxPx / 2, read.left + 8, read.y + enters * SIZES.boxPx / 2]
+  return `M${x0},${y0} C${x0},${y0 + leaves * 34} ${x1},${y1 + enters * 34} ${x1},${y1}`
+}
+
+export function layOut(requests: readonly ProbeRequest[], labelOf: (request: ProbeRequest) => string) {
+  const clients = [...new Set(requests.map(({ client }) => client))]
+  const yOf = (client: number): number => (clients.indexOf(client) + 0.55) * SIZES.lanePx
+  const boxes = requests.map((request): Box => ({ request, label: labelOf(request), y: yOf(request.client), left: 0, right: 0 }))
+  const events = boxes.flatMap((box) => [{ box, side: 'left', atMs: box.request.fromMs }, { box, side: 'right', atMs: box.request.untilMs }] as const)
+  let x = 0
+  for (const { box, side } of events.sort((one, other) => one.atMs - other.atMs)) {
+    x = Math.max(x + SIZES.gapPx, side === 'right' ? box.left + (box.label.length + 4) * SIZES.characterPx : 0)
+    box[side] = x
+  }
+  const widthPx = Math.max(SIZES.widthPxMin, SIZES.marginPx + x + SIZES.gapPx)
+  const stretched = (at: number): number => SIZES.marginPx + at * (widthPx - SIZES.marginPx) / (x + SIZES.gapPx)
+  for (const box of boxes) [box.left, box.right] = [stretched(box.left), stretched(box.right)]
+  return {
+    widthPx, heightPx: clients.length * SIZES.lanePx + 4, lanes: clients.map((client) => ({ client, y: yOf(client) })), boxes: boxes.map((box) => ({ ...box, x: middle(box) })),
+    /** `step`: the place of the later of its two requests. */
+    arrows: boxes.flatMap((read, to) => boxes.flatMap((write, from) => (hasRead(read.request, write.request) ? [{ path: arrow(write, read), step: Math.max(from, to) }] : []))),
+  }
+}

@@ -1,0 +1,50 @@
+/** The verdict on the history of a probe, with the requests that show it. */
+import { levelsBelow, PROBE_LIMITS, type ProbeFinding, type ProbePlan, type ProbeRequest } from '../../../contract/probe'
+import { judgeLevel, timeline, type History, type Operation, type Value } from '../../../core/checker'
+import { NS_PER_MS, type Recording } from './record'
+
+const VERDICTS = { ok: 'kept', violated: 'broken', inconclusive: 'undecided' } as const
+const LIMITS = { columns: 116, sentenceCharactersMax: 4_000, sampleRequests: 5 } as const
+
+function valuesIn(value: Value | undefined): readonly string[] {
+  if (typeof value === 'string') return [value]
+  if (Array.isArray(value)) return value.flatMap(valuesIn)
+  return typeof value === 'object' && value !== null && 'value' in value ? valuesIn(value['value']) : []
+}
+const valuesOf = ({ f, input, output }: Operation): readonly string[] => valuesIn(f === 'put' ? input : output)
+
+/** Adds the write of every value that was read: without it, a part would fail for another reason than the whole. */
+function withWrites(part: readonly Operation[], { operations }: History): readonly Operation[] {
+  const [indexes, values] = [new Set(part.map(({ index }) => index)), new Set(part.flatMap(valuesOf))]
+  return operations.filter((each) => indexes.has(each.index) || (each.f === 'put' && valuesOf(each).some((value) => values.has(value))))
+}
+
+/** A write from the middle of the history, and what followed it on its key. */
+function sampleOf({ operations }: History): readonly Operation[] {
+  const writes = operations.filter(({ f, outcome }) => f === 'put' && outcome === 'ok')
+  const first = writes[writes.length >> 1]
+  return first ? [first, ...operations.filter(({ key, outcome, invoked }) => key === first.key && outcome === 'ok' && invoked > first.completed).slice(0, LIMITS.sampleRequests - 1)] : []
+}
+
+/** `silent`: members that answered no read although every fault was undone. */
+export function findingOf(recording: Recording, { prefix, settings: { consistency } }: ProbePlan, silent: readonly string[]): { finding: ProbeFinding; smallest: readonly Operation[] } {
+  const shortKey = ({ key }: Operation): string => valuesIn(key).join().replace(prefix, '')
+  const history = { operations: recording.history().operations.map((each) => ({ ...each, key: shortKey(each) })) }
+  const { verdict, check, sentence, evidence } = judgeLevel(history, consistency)
+  const smallest = withWrites(evidence, history)
+  const shown = smallest.slice(-PROBE_LIMITS.shownMax)
+  const wrong = shown.filter(({ f }) => f === 'get').sort((one, other) => one.completed - other.completed).at(-1) ?? shown.at(-1) ?? null
+  const requestOf = (each: Operation): ProbeRequest => ({
+    client: Number(each.process), f: each.f === 'put' ? 'put' : 'get', key: shortKey(each), values: valuesOf(each).slice(0, PROBE_LIMITS.shownMax), outcome: each.outcome,
+    by: recording.by(each), fromMs: (each.invokedAt ?? 0) / NS_PER_MS, untilMs: (each.completedAt ?? 0) / NS_PER_MS, isWrong: each === wrong,
+  })
+  const sample = sampleOf(history)
+  const finding: ProbeFinding = {
+    verdict: VERDICTS[verdict], check, sentence: sentence?.slice(0, LIMITS.sentenceCharactersMax) ?? null, smallest: shown.map(requestOf), sample: [], weaker: [],
+    drawing: timeline(shown, wrong, LIMITS.columns).slice(-PROBE_LIMITS.shownMax),
+  }
+  const doubt = sample.length === 0 ? 'No write was completed.' : silent.length > 0 ? `${silent.join(', ')} answered no read after the faults were undone.` : null
+  if (verdict !== 'violated' && doubt !== null) return { finding: { ...finding, verdict: 'undecided', sentence: doubt }, smallest }
+  const weaker = levelsBelow(consistency).map((level) => ({ level, verdict: VERDICTS[judgeLevel(history, level).verdict] }))
+  return { finding: { ...finding, weaker, sample: verdict === 'ok' ? sample.map(requestOf) : [] }, smallest }
+}

@@ -1,0 +1,28 @@
+/** A probe in the Lab: cancelled once, then run to its verdict. */
+import { expect, test } from './support'
+import { accessibilityOf, goToLab, inBothThemes, startLocalCluster } from './support/story'
+
+const SLOW = { timeout: 90_000 }
+
+test('a probe that is cancelled undoes its faults; the next one draws its verdict', async ({ quorate: { page } }) => {
+  test.setTimeout(240_000)
+  await startLocalCluster(page)
+  await goToLab(page, 'Probe')
+  await page.getByRole('combobox', { name: 'Promise' }).selectOption({ label: 'causal' })
+  await page.getByRole('combobox', { name: 'For' }).selectOption({ label: '300 s' })
+  await page.getByRole('button', { name: 'Start the probe' }).press('Enter')
+  await expect(page.getByRole('list', { name: 'Faults' })).toContainText(/cut n\d off/, SLOW)
+  await expect(page.getByRole('progressbar', { name: 'The clients read and write' })).toBeVisible()
+  // The same button cancels, so the focus stays.
+  await page.keyboard.press('Enter')
+  await expect(page.getByRole('region', { name: 'Undecided: causal' })).toContainText('The probe was cancelled. All its faults are undone.', SLOW)
+
+  await page.getByRole('combobox', { name: 'For' }).selectOption({ label: '5 s' })
+  await page.getByRole('button', { name: 'Probe again' }).click()
+  const verdict = page.getByRole('region', { name: 'Promised and kept: causal' })
+  await expect(verdict).toContainText(/All [\d,]+ answers fit the promise/, SLOW)
+  await expect(verdict.getByRole('group')).toContainText(/put k\d+ = /)
+  await expect(page.getByRole('region', { name: 'The same again' })).toContainText('--model kv --consistency causal-convergence')
+  expect((await accessibilityOf(page)).violations).toEqual([])
+  await inBothThemes(page, 'probe-kept')
+})

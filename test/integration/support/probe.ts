@@ -1,0 +1,16 @@
+import type { ProbeCounts, ProbeFault, ProbeRequest } from '../../../src/contract/probe'
+import type { Ended } from './quorate'
+
+/** What `quorate probe --json` prints, with its exit code. */
+export interface Probed {
+  readonly code: number | null
+  readonly verdict: string
+  readonly check: string
+  readonly reason: string | null
+  readonly operations: ProbeCounts
+  readonly faults: readonly ProbeFault[]
+  readonly smallest: readonly ProbeRequest[]
+  readonly files: { readonly history: string; readonly smallest: string }
+}
+
+export const probed = ({ code, stdout }: Ended): Probed => ({ ...JSON.parse(stdout) as Probed, code })
