@@ -236,7 +236,7 @@ export const FAULT_KINDS: readonly FaultKind[] = [
 /** What plans can aim at; profiles.ts says how. */
 export const PROFILES = [
   'mixed', 'elections', 'snapshots', 'membership', 'disk', 'reads', 'leases', 'levels', 'timeouts', 'cunning',
-  'byzantine', 'calm', 'options', 'tentative', 'transfers', 'changes', 'moments',
+  'byzantine', 'calm', 'options', 'tentative', 'transfers', 'changes', 'moments', 'conflicts',
 ] as const
 export type Profile = (typeof PROFILES)[number]
 

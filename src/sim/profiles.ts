@@ -5,7 +5,7 @@
 import type { Random } from '../core/base'
 import type { ProtocolName } from '../core/machine'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../core/protocols'
-import { cunningSettings, leaseSettings, levelSettings, timeoutSettings } from './draw/conditions'
+import { conflictSettings, cunningSettings, leaseSettings, levelSettings, timeoutSettings } from './draw/conditions'
 import type { SceneName } from './draw/scenes'
 import { PROFILES, type DrawnSettings, type FaultKind, type Phase, type PlanOverrides, type Profile, type Trigger } from './plan'
 
@@ -101,6 +101,10 @@ const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
   byzantine: {
     protocols: ['pbft'], weight: 6, isNightly: true,
     faults: { 'partition': 3, 'crash': 2, 'pause': 1, 'delay': 2, 'reordering': 1, 'duplication': 1, 'loss': 1 }, scenes: ['leftBehind'],
+  },
+  conflicts: {
+    protocols: PROTOCOL_NAMES.filter((name) => PROTOCOLS[name].leaderless), weight: 4, isNightly: true, nodes: FEW, settings: conflictSettings,
+    faults: { 'partition': 10, 'clog': 3, 'crash': 3, 'clock-jump': 2, 'reordering': 2, 'delay': 2, 'bit-rot': 1 }, scenes: ['leftBehind'],
   },
   calm: { weight: 1, faults: {} },
   options: {

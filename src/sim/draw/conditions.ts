@@ -53,3 +53,11 @@ export function cunningSettings({ workload }: DrawnSettings, ids: readonly strin
 export function levelSettings({ workload }: DrawnSettings, _ids: readonly string[], random: Random): PlanOverrides {
   return { workload: { ...workload, sessionsPerLevel: one(random, 2, 3), sessionsMax: 4096 } }
 }
+
+/** Writes and deletions of few keys that cross each other, on a network that loses much. */
+export function conflictSettings({ workload, network }: DrawnSettings, _ids: readonly string[], random: Random): PlanOverrides {
+  return {
+    workload: { ...workload, clients: 6, operationsPerSecond: one(random, 5, 10, 20), readShare: 0.3, mix: { register: 1, kv: 6, queue: 1, lock: 0, counter: 0 } },
+    network: { ...network, lossShare: one(random, 0.1, 0.25, 0.4) }, synchrony: { kind: 'asynchronous' },
+  }
+}

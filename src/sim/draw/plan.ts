@@ -4,7 +4,7 @@ import type { ProtocolName } from '../../core/machine'
 import { PLAN_VERSION, type PlanOverrides, type Profile, type SimulationPlan } from '../plan'
 import { possibleProfiles, traitsOf } from '../profiles'
 import { adapterOf } from '../protocols'
-import { drawStore, isStore, withStoreMoment } from '../stores/settings'
+import { drawStore, isStore, racingSettings, withStoreMoment } from '../stores/settings'
 import { streamOf } from '../streams'
 import { drawSchedule } from './schedule'
 import { drawByzantine, drawClocks, drawDisk, drawOptions, drawSize, drawTiming, drawWorkload } from './settings'
@@ -25,7 +25,8 @@ export function drawPlan(protocol: ProtocolName, seed: number, asked: PlanOverri
   const { nodes, spares } = { ...drawSize(protocol, profile, seed), ...definedOf(asked, 'nodes', 'spares') }
   const all = Array.from({ length: nodes + spares }, (_, i) => `n${i + 1}`)
   const drawn = { ...drawTiming(protocol, seed), options: drawOptions(profile, seed), disk: drawDisk(profile, seed), workload: drawWorkload(profile, seed) }
-  const overrides = { ...traitsOf(profile).settings?.(drawn, all, streamOf(seed, `draw ${profile} settings`)), ...asked }
+  const settings = isStore(protocol) && profile === 'reads' ? racingSettings : traitsOf(profile).settings
+  const overrides = { ...settings?.(drawn, all, streamOf(seed, `draw ${profile} settings`)), ...asked }
   const durationMs = overrides.durationMs ?? DURATIONS_MS[random.integer(0, DURATIONS_MS.length)] ?? DURATION_MS
   const { timing, synchrony, network, turnMs } = { ...drawn, ...definedOf(overrides, 'timing', 'synchrony', 'network', 'turnMs') }
   const options = overrides.options ?? drawn.options

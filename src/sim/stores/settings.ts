@@ -1,7 +1,7 @@
 /** What a plan draws for a store. */
 import type { Level, ProtocolName } from '../../core/machine'
 import { PROTOCOLS } from '../../core/protocols'
-import type { FaultEvent, Phase, Profile, StorePlan, Trigger } from '../plan'
+import type { DrawnSettings, FaultEvent, Phase, PlanOverrides, Profile, StorePlan, Trigger } from '../plan'
 import { one, streamOf } from '../streams'
 
 const HOUR_MS = 3_600_000
@@ -25,6 +25,12 @@ export function drawStore(protocol: ProtocolName, profile: Profile, nodes: numbe
     wallSkewsMs: Array.from({ length: nodes }, () => random.integer(0, skewMs + 1)),
   }
 }
+
+/** Reads go wrong while a write has reached only some members: many clients on one register, and messages that are lost. */
+export const racingSettings = ({ workload, network }: DrawnSettings): PlanOverrides => ({
+  workload: { ...workload, clients: 6, mix: { register: 1, kv: 0, queue: 0, lock: 0, counter: 0 } },
+  network: { ...network, lossShare: 0.2 }, synchrony: { kind: 'asynchronous' }, durationMs: 10_000,
+})
 
 const MOMENTS: Readonly<Partial<Record<Trigger, Trigger>>> = { idle: 'in-idle', election: 'in-state-transfer', elected: 'committed', reconfiguration: 'in-snapshot' }
 

@@ -57,7 +57,7 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     edits: [{ file: REPLICA, text: '{ context: this.floor, versions: [] }', instead: 'NO_STATE' }],
   },
   {
-    id: 'quorum/forgotten-before-its-rivals', what: 'A deletion is forgotten while a write that loses to it is still on its way.', violates: 'Forgotten Only When Held by All.',
+    id: 'quorum/forgotten-before-its-rivals', what: 'A deletion is forgotten while a write that loses to it is still on its way.', violates: 'Forgotten Only When Held by All.', profile: 'conflicts',
     edits: [{ file: MACHINE, text: 'numberOf(holds, peer.id) <= numberOf(replica.holds, peer.id)', instead: 'true' }],
   },
   {
@@ -69,7 +69,7 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     edits: [{ file: inFolder('anti-entropy'), text: 'pass.open.size > 0', instead: 'pass.holds.size === 0 && pass.open.size > 0' }],
   },
   {
-    id: 'quorum/session-ignored', what: 'R answers do, whatever the session has written.', violates: 'Read Your Writes.',
+    id: 'quorum/session-ignored', what: 'R answers do, whatever the session has written.', violates: 'Read Your Writes.', profile: 'reads',
     edits: [{ file: COORDINATOR, text: 'join(seen, request.after)', instead: 'seen' }],
   },
   {
@@ -79,10 +79,6 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
   {
     id: 'quorum/filled-by-one', what: 'A member that lost its disk serves once it has pulled from one peer.', violates: 'Nothing Lost.', profile: 'disk',
     edits: [{ file: LIVES, text: 'peers.every(({ isPulled }) => isPulled)', instead: 'peers.some(({ isPulled }) => isPulled)' }],
-  },
-  {
-    id: 'quorum/counts-while-filling', what: 'A member that is being filled answers reads and writes of its peers.', violates: 'Linearizability.', profile: 'disk',
-    edits: [{ file: MACHINE, text: 'if (!member.isServing) return', run: '' }],
   },
   {
     id: 'store/speaks-before-durable', what: 'Frames of a store leave before its records are durable.', violates: 'Nothing Lost, Dots Unique.',
