@@ -62,6 +62,7 @@ describe('our own code', () => {
 })
 
 const HANDFUL = [
+  'quorum/no-write-back', 'quorum/hint-counted', 'quorum/deletion-forgotten-early',
   'level/token-not-awaited', 'level/silence-is-age-zero',
   'raft/commit-older-term', 'raft/votes-twice', 'raft/append-acknowledged-before-durable', 'raft/commit-stops-early', 'paxos/accepts-below-promise',
   'paxos/adopts-first-reported', 'pbft/votes-by-message', 'session/reply-not-kept', 'raft/lease-from-answer', 'raft/first-of-several-configurations',

@@ -18,6 +18,8 @@ const SCAN_SHARE = 0.15
 /** Share of the failures after which a client gives up its session: its position may name writes that are lost. */
 const GIVE_UP_SHARE = 0.2
 
+const WAY_MS = 0.5
+
 type Outcome = ProposalOutcome | ReadOutcome
 
 export class StoreClient {
@@ -122,9 +124,9 @@ export class StoreClient {
     cluster.call(cluster.nowMs + Math.max(workload.timeoutMs, 10 * network.delay.meanMs), () => { end({ kind: 'unknown', why: 'timed-out' }) })
   }
 
+  /** Clients are faster than the links between members: they can ask a second member before it has heard from the first. */
   #wayMs(): number {
-    const { minMs, meanMs } = this.#cluster.plan.network.delay
-    return minMs + exponential(this.#random, Math.max(0, meanMs - minMs))
+    return WAY_MS + exponential(this.#random, WAY_MS)
   }
 
   #learn(key: string, outcome: Outcome, reply: Reply | null): void {

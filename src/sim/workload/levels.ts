@@ -41,7 +41,7 @@ export function judgeAt(history: History, level: Level): Judgement {
     return verdict === 'not-linearizable' ? { verdict: 'violated', broken: broken(failure?.sentence ?? 'The history is not linearizable.') } : { verdict, broken: null }
   }
   // For `eventual`, Convergence compares the states of the members themselves.
-  const report = level === 'eventual' ? null : checkConsistency(history, 'register', level)
+  const report = level === 'eventual' ? null : checkConsistency(history, 'register', level === 'causal' ? 'causal-convergence' : level)
   return { verdict: 'not-checked', broken: report?.verdict === 'violated' ? broken(report.sentence ?? 'The history breaks its level.') : null }
 }
 

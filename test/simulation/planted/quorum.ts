@@ -49,8 +49,11 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     }],
   },
   {
-    id: 'quorum/late-answer-counted', what: 'The answer to an earlier read counts for one that is open.', violates: 'Linearizability.', profile: 'reads',
-    edits: [{ file: COORDINATOR, text: 'this.#rounds.get(answer.request)', instead: "this.#rounds.get(answer.request) ?? [...this.#rounds.values()].find(({ question }) => question.kind === 'read')" }],
+    id: 'quorum/late-answer-counted', what: 'The answer to an earlier read counts for a strong one that is open.', violates: 'Linearizability.', profile: 'reads',
+    edits: [{
+      file: COORDINATOR, text: 'this.#rounds.get(answer.request)',
+      instead: "this.#rounds.get(answer.request) ?? [...this.#rounds.values()].find(({ question, request }) => question.kind === 'read' && request.level === 'strong')",
+    }],
   },
   {
     id: 'quorum/forgotten-without-a-floor', what: 'Nothing is left of a forgotten deletion, so a late message brings the value back.', violates: 'Convergence, or No Gaps before it.',
