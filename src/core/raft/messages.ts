@@ -1,15 +1,6 @@
 /** What members say to each other. */
+import type { Entry } from '../log'
 import type { SnapshotHead } from '../machine'
-
-/** `stripped` is a command as a witness keeps it: its place and term, without its data. */
-export type EntryKind = 'command' | 'no-op' | 'configuration' | 'stripped'
-
-export interface Entry {
-  readonly index: number
-  readonly term: number
-  readonly kind: EntryKind
-  readonly data: Uint8Array
-}
 
 export interface VoteRequest {
   readonly kind: 'pre-vote-request' | 'vote-request'

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Inflights } from '../base'
-import { LogAges } from './log-ages'
+import { LogAges } from '../log'
 import { Progress } from './progress'
 
 describe('the window of messages under way', () => {

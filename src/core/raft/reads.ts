@@ -1,7 +1,7 @@
 /** Linearizable reads: at the leader by a round of heartbeats or by lease, at a follower by asking the leader for an index. */
 import type { ReadRequest, ReadResponse } from './messages'
 import type { Progress } from './progress'
-import type { Round } from './read-rounds'
+import type { Round } from '../log'
 import type { RaftState } from './state'
 import type { ReadAnswer } from './types'
 

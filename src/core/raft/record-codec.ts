@@ -1,11 +1,12 @@
 /** Binary form of what a member writes to its own disk. A record has a type beside its bytes; types are part of the format. */
 import { ByteWriter, readWhole } from '../base'
+import { ENTRIES_RECORD } from '../log'
 import { readEntries, writeEntries } from './entry-codec'
 import type { Entry, HardState } from './types'
 
 export { decodeLogBase, encodeLogBase } from './configuration-codec'
 
-export const RECORD_TYPES = { hardState: 1, entries: 2, base: 3 } as const
+export const RECORD_TYPES = { hardState: 1, entries: ENTRIES_RECORD, base: 3 } as const
 
 export const encodeHardState = ({ term, commit, vote }: HardState): Uint8Array => new ByteWriter().varint(term).varint(commit).text(vote ?? '').bytes
 

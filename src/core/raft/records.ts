@@ -1,11 +1,8 @@
 /** What one write of the machine is on disk. */
+import { runsOf, type RecordMark } from '../log'
 import type { LogRecord } from '../machine'
-import { entryBytes } from './log'
 import { encodeEntries, encodeHardState, encodeLogBase, RECORD_TYPES } from './record-codec'
 import type { PersistEffect } from './types'
-
-/** What a record means for finding entries again: a run that begins at `index`, a new begin of the log behind it, or nothing. */
-export type RecordMark = { readonly kind: 'entries' | 'base'; readonly index: number } | null
 
 export interface WriteRecords {
   readonly records: readonly LogRecord[]
@@ -26,18 +23,9 @@ export function toRecords(effect: Pick<PersistEffect, 'entries' | 'hardState' | 
     records.push({ type: RECORD_TYPES.base, payload: encodeLogBase(base) })
     marks.push({ kind: 'base', index: base.index })
   }
-  for (let from = 0; from < entries.length; ) {
-    let to = from
-    for (let bytes = 0; to < entries.length; to++) {
-      const entry = entries[to]
-      if (!entry) break
-      bytes += entryBytes(entry)
-      if (to > from && bytes > bytesMax) break
-    }
-    const run = from === 0 && to === entries.length ? entries : entries.slice(from, to)
+  for (const run of runsOf(entries, bytesMax)) {
     records.push({ type: RECORD_TYPES.entries, payload: encodeEntries(run) })
     marks.push(run[0] === undefined ? null : { kind: 'entries', index: run[0].index })
-    from = to
   }
   return { records, marks }
 }

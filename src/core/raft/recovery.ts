@@ -6,7 +6,7 @@ import { fail, ok, type Result } from '../base'
 import { EPOCH_END, type RecoveredRecord, type SnapshotHead } from '../machine'
 import { decodeConfiguration, decodeSnapshotMeta } from './configuration-codec'
 import type { PlacedConfiguration } from './configurations'
-import type { EntryLocations } from './entry-locations'
+import type { EntryLocations } from '../log'
 import { decodeEntries, decodeHardState, decodeLogBase, RECORD_TYPES } from './record-codec'
 import type { Entry, HardState, LogBase, RecoveredLog } from './types'
 

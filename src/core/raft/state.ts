@@ -7,11 +7,9 @@ import type { PlacedConfiguration } from './configurations'
 import { ForwardedProposals } from './forwarded-proposals'
 import { Lease } from './lease'
 import { RaftLog } from './log'
-import { LogAges } from './log-ages'
+import { LogAges, ReadRounds, RemoteReads } from '../log'
 import type { Message } from './messages'
 import { Progress } from './progress'
-import { ReadRounds } from './read-rounds'
-import { RemoteReads } from './remote-reads'
 import type {
   HardState, LogBase, Outgoing, PlacedProposal, RaftConfig, RaftEvent, RaftRole, RecoveredLog, SafeReads,
 } from './types'

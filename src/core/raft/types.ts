@@ -4,14 +4,15 @@
  * that start at 1; 0 is the place before the log. Messages are in messages.ts.
  */
 import type { Random } from '../base'
+import type { Entry, LogReader } from '../log'
 import type { Control, ControlOutcome, MachineEvent, MachineLimits, ReceivedSnapshot, RefusedProposal, SafeReads, SnapshotHead, SnapshotSource } from '../machine'
 import type { MemberClaim } from '../observation'
 import type { Configuration } from './configuration'
-import type { Entry, Message } from './messages'
+import type { Message } from './messages'
 import type { RaftOptions } from './options'
 
 export type { ReadAnswer, SafeReads } from '../machine'
-export type { Entry, EntryKind } from './messages'
+export type { Entry, EntryKind } from '../log'
 
 /** What must survive a crash beside the log. `commit` is a hint: a lower bound of what is committed. */
 export interface HardState {
@@ -105,12 +106,6 @@ export type ProposeAnswer =
   | { readonly kind: 'not-leader'; readonly leaderId: string | null }
 
 export type RaftRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader'
-
-/** Reads committed or far-behind entries that have left memory. Synchronous; entries are there by contract. */
-export interface LogReader {
-  /** Entries from `from` up to but not including `to`, cut after `bytesMax`, but at least one. */
-  read(from: number, to: number, bytesMax: number): readonly Entry[]
-}
 
 export interface RaftConfig {
   readonly groupId: string

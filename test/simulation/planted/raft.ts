@@ -144,7 +144,7 @@ export const PLANTED_RAFT_BUGS = [
   {
     id: 'raft/replaced-entries-stay-durable', protocol: 'raft', what: 'Entries that replace durable ones count as durable at once.',
     violates: 'CommittedIsDurable after a crash.',
-    edits: [{ file: 'src/core/raft/log.ts', text: 'this.persisted = Math.min(this.persisted, this.lastIndex)', run: '' }],
+    edits: [{ file: 'src/core/log/log.ts', text: 'this.persisted = Math.min(this.persisted, this.lastIndex)', run: '' }],
   },
   {
     id: 'raft/read-without-quorum', protocol: 'raft', what: 'A leader answers reads without asking whether it still leads.',
@@ -297,7 +297,7 @@ export const PLANTED_RAFT_BUGS = [
     id: 'raft/install-keeps-conflicting-tail', protocol: 'raft', what: 'A member keeps the tail of its log behind a snapshot that it conflicts with.',
     violates: 'Log Matching, LogInv.',
     edits: [{
-      file: 'src/core/raft/log.ts', text: "assert(base.index > this.committed, 'a log never begins anew before what was committed')",
+      file: 'src/core/log/log.ts', text: "assert(base.index > this.committed, 'a log never begins anew before what was committed')",
       run: 'if (this.lastIndex > base.index) { this.committed = this.applied = base.index; this.#nextToApply = base.index + 1; return }',
     }],
   },

@@ -1,10 +1,11 @@
 /** Where the entries of the replicated log lie in storage: one location per record, which holds a run of entries. */
-import { assert, present } from '../base'
+import { assert, present, readWhole } from '../base'
 import type { RecordLocation, RecordReader } from '../machine'
-import { entryBytes } from './log'
-import { decodeEntries, RECORD_TYPES } from './record-codec'
-import type { RecordMark } from './records'
-import type { Entry, LogReader } from './types'
+import { entryBytes, type Entry, type LogReader } from './entry'
+import { ENTRIES_RECORD, readEntries } from './entry-codec'
+
+/** What a record means for finding entries again: a run that begins at `index`, a new begin of the log behind it, or nothing. */
+export type RecordMark = { readonly kind: 'entries' | 'base'; readonly index: number } | null
 
 /** The dropped head is given back when it is at least this long and half of the array. */
 const HEAD_MAX = 1024
@@ -95,8 +96,8 @@ export class EntryLocations implements LogReader {
 
   #decode(at: number): readonly Entry[] {
     const record = this.#storage.read(this.#locations[at] as number)
-    assert(record.type === RECORD_TYPES.entries, 'a location of entries holds entries')
-    return present(decodeEntries(record.payload), 'a record that was written can be read')
+    assert(record.type === ENTRIES_RECORD, 'a location of entries holds entries')
+    return present(readWhole(record.payload, readEntries), 'a record that was written can be read')
   }
 
   #recordOf(index: number): number {

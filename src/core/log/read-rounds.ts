@@ -1,5 +1,5 @@
 /**
- * ReadIndex (thesis, section 6.4): reads that arrive in one turn share a round; a round is safe once a quorum has answered
+ * ReadIndex (Ongaro's thesis, section 6.4): reads that arrive in one turn share a round; a round is safe once a quorum has answered
  * a heartbeat that carried it or a later one, and may then be served from any state that has applied the commit index
  * noted when the round began.
  */
@@ -83,8 +83,10 @@ export class ReadRounds {
 
   /** Takes the rounds that a quorum has confirmed, given what each voter has, oldest first. */
   takeConfirmed(quorum: Quorum, acked: (id: string) => number | undefined): readonly Round[] {
-    if (this.#rounds.length === 0) return []
-    const upTo = quorum.committed(acked)
+    return this.#rounds.length === 0 ? [] : this.takeUpTo(quorum.committed(acked))
+  }
+
+  takeUpTo(upTo: number): readonly Round[] {
     let count = 0
     while (count < this.#rounds.length && (this.#rounds[count] as Round).number <= upTo) count++
     const taken = this.#rounds.splice(0, count)
