@@ -1,7 +1,7 @@
 /** The protocol's invariants over one simulation. */
 import type { MachineEvent, Position } from '../core/machine'
 import type { StoreOperation } from '../core/replication/keys'
-import type { InvariantCheck } from './invariant'
+import type { InvariantCheck, World } from './invariant'
 import type { Broken } from './ledger'
 import type { SimulatedNode } from './node'
 import type { Adapter } from './protocols'
@@ -24,9 +24,9 @@ export class Checks {
     this.#cluster = cluster
   }
 
-  /** `nodes` grows when a node runs for the first time. */
-  begin(nodes: readonly SimulatedNode[]): void {
-    for (const invariant of this.#cluster.adapter.invariants) this.#checks.push({ name: invariant.name, source: invariant.source, check: invariant.begin({ nodes }) })
+  /** `world.nodes` grows when a node runs for the first time. */
+  begin(world: World): void {
+    for (const invariant of this.#cluster.adapter.invariants) this.#checks.push({ name: invariant.name, source: invariant.source, check: invariant.begin(world) })
   }
 
   /** False where one is broken; the first is reported. */

@@ -6,6 +6,7 @@ import type { Driver } from '../runtime/driver'
 import { DamagedRead } from '../runtime/wal'
 import { CountedMachine } from './application'
 import { Checks } from './checks'
+import { configurationGroupOf, type Decisions } from './configuration'
 import { SimulatedDisk } from './disk'
 import { EVENTS, tellEvent } from './events'
 import { Ledger, type Broken } from './ledger'
@@ -48,6 +49,7 @@ export class Cluster {
   readonly nodes: SimulatedNode[] = []
   readonly founders: readonly MemberClaim[]
   readonly twins: Twins
+  readonly configuration: Decisions | null
   readonly listeners: Listener[] = []
   readonly #byId = new Map<string, SimulatedNode>()
   readonly checks = new Checks(this)
@@ -77,14 +79,15 @@ export class Cluster {
     this.founders = this.ids.slice(0, plan.nodes).map((id) => ({ id, name: id, address: id, voter: true }))
     for (const [index, id] of this.ids.entries()) this.#byId.set(id, this.#makeNode(id, index, 0))
     this.twins = new Twins(plan, (id) => this.#makeNode(id, this.ids.indexOf(id), 1))
+    this.configuration = configurationGroupOf(this)
     this.#post = new Post(this, queue, trace)
     this.#busy = this.node('n1')
   }
 
   /** Starts the founders. Invariants begin when all of them are there and none has done anything yet. */
   found(): void {
-    for (const node of this.nodes) if (node.index < this.plan.nodes) this.start(node)
-    this.checks.begin(this.#started)
+    for (const node of this.nodes) if (node.index < this.plan.nodes || this.configuration?.witnesses.includes(node.id)) this.start(node)
+    this.checks.begin({ nodes: this.#started, configuration: this.configuration })
     this.#isFounded = true
     for (const node of this.#started) this.#guarded(node, () => { this.settle(node) })
   }
@@ -117,6 +120,11 @@ export class Cluster {
 
   call(atMs: number, run: () => void): void {
     this.queue.push(quantise(Math.max(atMs, this.nowMs)), EVENTS.call, null, 0, 0, '', run)
+  }
+
+  callIn(node: SimulatedNode, atMs: number, run: () => void): void {
+    const { incarnation } = node
+    this.queue.push(quantise(atMs), EVENTS.request, node, 0, 0, '', () => { if (node.incarnation === incarnation) run() })
   }
 
   /** Carries out one event of the queue. */
@@ -169,14 +177,7 @@ export class Cluster {
 
   #start(node: SimulatedNode): void {
     const isFirst = node.incarnation === 0
-    node.incarnation++
-    node.hasStopped = false
-    node.isFlushDue = false
-    node.isTurnPlanned = false
-    node.missedTicks = 0
-    node.committed = 0
-    node.firstIndex = 0
-    node.replacements = 0
+    node.beginProcess()
     const recovered = node.disk.start()
     if (!recovered.ok) return this.#rotten(node, recovered.error.message)
     const { incarnation } = node
@@ -192,6 +193,7 @@ export class Cluster {
     node.driver = opened.value
     node.machine = opened.value.machine
     node.application = application
+    this.configuration?.started(node)
     this.trace.hash.number(node.index + 1_000)
     if (isFirst) this.#started.push(node)
     else {
@@ -215,10 +217,7 @@ export class Cluster {
 
   crash(node: SimulatedNode, why: string): void {
     if (!node.isUp) return
-    node.isUp = false
-    node.isPaused = false
-    node.driver = null
-    node.inbox.length = 0
+    node.endProcess()
     const { tornWrites, lostWrites } = node.disk.counts
     node.disk.crash()
     this.trace.did('torn-write', node.disk.counts.tornWrites - tornWrites)

@@ -22,6 +22,8 @@ export interface NodeView<Machine extends ProtocolMachine = ProtocolMachine> {
 
 export interface World<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly nodes: readonly NodeView<Machine>[]
+  /** Where a configuration group decides: its members, and all that a request under way could make members. */
+  readonly configuration?: { readonly possibleMembers: readonly string[] } | null
   /** True if a client of this run proposed exactly these bytes, at any node; where the run keeps account of it. */
   wasProposed?(command: Uint8Array): boolean
 }

@@ -99,7 +99,7 @@ export class Liveness {
       return shuffled(random, cluster.nodes).slice(0, needed)
     }
     const views = cluster.nodes.filter((node) => node.hasStarted && !node.isByzantine && !node.isGone).map((node) => node.machine.members.filter((member) => member.voter).map(({ id }) => id))
-    const isEnough = (ids: ReadonlySet<string>): boolean => views.every((voters) => (
+    const isEnough = (ids: ReadonlySet<string>): boolean => cluster.configuration?.suffice(ids) ?? views.every((voters) => (
       voters.length === 0 || voters.filter((id) => ids.has(id)).length >= voters.length - cluster.adapter.faultsMax(voters.length)))
     const healthy = cluster.nodes.filter((node) => !node.isByzantine && !node.isRotten && !node.isGone && node.hasStarted && !this.#isDoomed(node))
     const core = new Set(healthy.map(({ id }) => id))
@@ -196,6 +196,8 @@ export class Liveness {
   #look(): void {
     const cluster = this.#cluster
     if (this.stage === 'done' || cluster.violation !== null) return
+    // A late request may leave the data with members outside of the core: then nothing can be demanded.
+    if (cluster.configuration?.suffice(new Set(this.core.map(({ id }) => id))) === false) return this.#enter('done')
     const sinceMs = cluster.nowMs - this.#stageAtMs
     const { progressElections, convergenceElections, steadyElections, unsettledElections, steadyElectionsMax, electionsMax } = LIVENESS_LIMITS
     if (this.elections > electionsMax) this.#fail('Bounded Elections', `${this.elections} leaders were elected after the healing; ${electionsMax} at most are expected.`)
@@ -239,7 +241,7 @@ export class Liveness {
   #members(): readonly SimulatedNode[] {
     let best: SimulatedNode | undefined
     for (const node of this.core) if (best === undefined || node.machine.status().committedIndex > best.machine.status().committedIndex) best = node
-    const holding = new Set(best?.machine.members.filter((member) => member.voter && member.witness !== true).map(({ id }) => id))
+    const holding = new Set(this.#cluster.configuration?.roster ?? best?.machine.members.filter((member) => member.voter && member.witness !== true).map(({ id }) => id))
     return this.core.filter((node) => holding.has(node.id))
   }
 
@@ -280,6 +282,7 @@ export class Liveness {
       if (order < this.#cluster.ledger.length) return `${node.id} has applied ${order} of ${this.#cluster.ledger.length} commands.`
       const { appliedIndex, committedIndex, leaderId, term } = node.machine.status()
       // Who holds the state and takes no part is no margin.
+      if (this.#cluster.configuration?.members.includes(node.id) === false) return `${node.id} is left out.`
       if (leaderId === null) return `${node.id} follows nobody.`
       if (reign !== '' && reign !== `${leaderId} ${term}`) return `${node.id} follows ${leaderId} in ${term}, another one ${reign}.`
       reign = `${leaderId} ${term}`

@@ -9,10 +9,12 @@ export function momentOf(cluster: Cluster): ClusterMoment {
   const nodes = cluster.nodes.filter((node) => node.copy === 0 && (node.hasStarted || node.index < cluster.plan.nodes))
   return {
     clusterId: SIMULATED_CLUSTER, atMs: cluster.nowMs,
-    expected: nodes.map(({ id }) => ({ id, name: id, endpoint: id, voter: true })),
+    expected: nodes.map(({ id }) => ({ id, name: id, endpoint: id, voter: true, ...ifWitness(cluster, id, { witness: true }) })),
     observations: nodes.map((node) => observe(cluster, node)),
   }
 }
+
+const ifWitness = <Fields>({ configuration }: Cluster, id: string, fields: Fields): Fields | null => (configuration?.witnesses.includes(id) ? fields : null)
 
 function observe(cluster: Cluster, node: SimulatedNode): NodeObservation {
   const about = { clusterId: SIMULATED_CLUSTER, nodeId: node.id, name: node.id, atMs: cluster.nowMs, source: { endpoint: node.id, path: 'simulated' as const } }
@@ -22,7 +24,7 @@ function observe(cluster: Cluster, node: SimulatedNode): NodeObservation {
   if (node.isPaused) return silentObservation(about, 'timeout', 'It is paused.')
   return {
     ...about, rttMs: unknown('not-measured'), reachability: 'ok',
-    groups: [node.driver.describe()],
+    groups: [{ ...node.driver.describe(), ...ifWitness(cluster, node.id, { role: 'witness' as const }) }, ...cluster.configuration?.describe(node) ?? []],
     links: linksOf(cluster, node),
     alarms: node.machine.alarms?.() ?? [], version: unknown('not-supported'),
     storage: { usedBytes: BigInt(node.disk.log.bytesUsed()), inUseBytes: unknown('not-supported'), quotaBytes: unknown('not-supported') },

@@ -74,6 +74,25 @@ export class SimulatedNode implements NodeView {
     this.#machine = machine
   }
 
+  /** Forgets what belonged to the last process. */
+  beginProcess(): void {
+    this.incarnation++
+    this.hasStopped = false
+    this.isFlushDue = false
+    this.isTurnPlanned = false
+    this.missedTicks = 0
+    this.committed = 0
+    this.firstIndex = 0
+    this.replacements = 0
+  }
+
+  endProcess(): void {
+    this.isUp = false
+    this.isPaused = false
+    this.driver = null
+    this.inbox.length = 0
+  }
+
   get hasStarted(): boolean {
     return this.#machine !== null
   }

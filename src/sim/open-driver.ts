@@ -5,6 +5,7 @@ import type { MemberClaim } from '../core/observation'
 import { Driver } from '../runtime/driver'
 import type { RecoveredRecord, Storage } from '../runtime/ports'
 import type { CountedMachine } from './application'
+import type { Decisions } from './configuration'
 import type { SimulatedNode } from './node'
 import type { SimulationPlan } from './plan'
 import type { AdaptedProtocol } from './protocols'
@@ -18,6 +19,7 @@ interface Around {
   readonly plan: SimulationPlan
   readonly adapted: AdaptedProtocol
   readonly founders: readonly MemberClaim[]
+  readonly configuration: Decisions | null
   readonly trace: Trace
   readonly nowMs: number
   send(node: SimulatedNode, to: string, bytes: Uint8Array, kind: string): void
@@ -44,6 +46,7 @@ export function openDriver(
     onRestored: (index) => { cluster.restored(node, index) },
     requestFlush: () => { if (node.incarnation === incarnation) node.isFlushDue = true },
     onEvent,
+    onReconfigure: (request) => { cluster.configuration?.propose(node, request) },
     ...(plan.workload.sessionsPerLevel !== undefined && { levels: { lineage: () => 'simulated', nowMs: () => cluster.nowMs } }),
     onStopped: () => {
       if (node.incarnation !== incarnation) return

@@ -137,6 +137,18 @@ export interface StorePlan {
   readonly wallSkewsMs: readonly number[]
 }
 
+/** The configuration group of a kind that has one. */
+export interface ConfigurationPlan {
+  /** A model of the group, or real Raft nodes. */
+  readonly by: 'register' | 'raft'
+  /** True: the spares run from the start, and only vote in this group. */
+  readonly hasWitnesses: boolean
+  /** Shares of the requests to the register. Late ones take several election timeouts. */
+  readonly lossShare: number
+  readonly duplicationShare: number
+  readonly lateShare: number
+}
+
 export type LiarBehaviour = 'equivocate' | 'forge' | 'replay' | 'withhold' | 'garbage' | 'silent' | 'reuse' | 'starve' | 'foresee'
 
 /** At most f of the nodes, and only where the protocol is Byzantine fault tolerant. */
@@ -236,7 +248,7 @@ export const FAULT_KINDS: readonly FaultKind[] = [
 /** What plans can aim at; profiles.ts says how. */
 export const PROFILES = [
   'mixed', 'elections', 'snapshots', 'membership', 'disk', 'reads', 'leases', 'levels', 'timeouts', 'cunning',
-  'byzantine', 'calm', 'options', 'tentative', 'transfers', 'changes', 'moments', 'conflicts',
+  'byzantine', 'calm', 'options', 'tentative', 'transfers', 'changes', 'moments', 'conflicts', 'splits', 'joins', 'groups',
 ] as const
 export type Profile = (typeof PROFILES)[number]
 
@@ -262,6 +274,7 @@ export interface SimulationPlan {
   readonly workload: WorkloadPlan
   readonly options: ProtocolPlan
   readonly store?: StorePlan
+  readonly configuration?: ConfigurationPlan
   readonly byzantine: readonly ByzantinePlan[]
   /** Ordered by `atMs`. */
   readonly faults: readonly FaultEvent[]

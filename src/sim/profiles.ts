@@ -5,6 +5,7 @@
 import type { Random } from '../core/base'
 import type { ProtocolName } from '../core/machine'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../core/protocols'
+import { CONFIGURED } from './configuration/settings'
 import { conflictSettings, cunningSettings, leaseSettings, levelSettings, timeoutSettings } from './draw/conditions'
 import type { SceneName } from './draw/scenes'
 import { PROFILES, type DrawnSettings, type FaultKind, type Phase, type PlanOverrides, type Profile, type Trigger } from './plan'
@@ -67,7 +68,7 @@ const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
     scenes: ['leftBehind'],
   },
   membership: {
-    protocols: ['raft', 'paxos'], weight: 3, spares: [1, 2, 3], isUndamaged: true, moments: ['reconfiguration'],
+    protocols: ['raft', 'paxos', ...CONFIGURED], weight: 3, spares: [1, 2, 3], isUndamaged: true, moments: ['reconfiguration'],
     faults: { 'change-members': 8, 'crash': 3, 'partition': 4, 'pause': 1, 'transfer-leadership': 2, 'power-loss': 0.5, 'loss': 1, 'delay': 1 },
     scenes: ['abandonedChange', 'mostLeave', 'handedOverAndCut', 'leftBehind'],
   },
@@ -117,8 +118,17 @@ const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
     faults: { 'partition': 6, 'crash': 4, 'pause': 2, 'power-loss': 2, 'delay': 2, 'loss': 2, 'reordering': 1, 'duplication': 1, 'clog': 1, 'drop': 1, 'disk-stall': 1 },
     scenes: ['leftBehind', 'forgottenLeader', 'darkAfterCommit'],
   },
+  splits: {
+    protocols: CONFIGURED, weight: 3, isNightly: true, isReading: true, nodes: FEW, spares: [0, 2], moments: ['elected', 'committed'],
+    faults: { 'partition': 8, 'crash': 3, 'pause': 3, 'clog': 2, 'transfer-leadership': 2 }, scenes: ['longSplit', 'oneAfterTheOther', 'handedOverAndCut'], sceneShare: 0.5,
+  },
+  joins: {
+    protocols: CONFIGURED, weight: 3, isNightly: true, nodes: FEW, moments: ['in-reconfiguration'],
+    faults: { 'crash': 5, 'partition': 4, 'clog': 2, 'disk-stall': 2, 'reordering': 1 }, scenes: ['upsetJoin'], sceneShare: 0.6,
+  },
+  groups: { protocols: CONFIGURED, weight: 2, isNightly: true, nodes: FEW, spares: [0, 2], faults: MIXED, scenes: ['longSplit', 'upsetJoin', 'darkAfterCommit'] },
   transfers: { isNightly: true, nodes: FEW, spares: [0, 1, 1], aims: ['state-transfer'] },
-  changes: { protocols: ['raft', 'paxos'], isNightly: true, nodes: FEW, spares: [1, 2, 3], aims: ['reconfiguration'] },
+  changes: { protocols: ['raft', 'paxos', ...CONFIGURED], isNightly: true, nodes: FEW, spares: [1, 2, 3], aims: ['reconfiguration'] },
   moments: { isNightly: true, nodes: FEW, spares: [0, 1, 1], aims: ['idle', 'election', 'snapshot', 'reconfiguration', 'state-transfer'] },
 }
 

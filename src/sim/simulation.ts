@@ -42,7 +42,8 @@ export class Simulation {
     this.#liveness = new Liveness(cluster, nemesis, this.#workload)
     cluster.listeners.push({
       onEvent: (_node, event) => {
-        if (event.kind === 'members-changed') this.#workload.membersChanged(event.members.filter((member) => member.voter).map(({ id }) => id), event.index)
+        // Clients go on asking a member that is left out: it may not know that it is.
+        if (event.kind === 'members-changed') this.#workload.membersChanged(cluster.configuration?.roster ?? event.members.filter((member) => member.voter).map(({ id }) => id), event.index)
       },
       onCommitted: () => undefined,
     })

@@ -10,6 +10,7 @@ import { decodeFrame, encodeBody, encodeStatement, encodeStatementFrame, type Si
 import { Group } from '../../src/core/pbft/group'
 import * as pbftForms from '../../src/core/pbft/snapshot-meta'
 import * as raft from '../../src/core/raft'
+import * as ordered from '../../src/core/replication/ordered'
 import * as quorum from '../../src/core/replication/quorum/messages'
 
 /** Frames that lies are made of. */
@@ -45,6 +46,8 @@ function wordsOf(protocol: ProtocolName, liar: string, members: readonly string[
       ],
     }
     case 'quorum': return { decode: quorum.decodeMessage, encode: ({ life, message }: { life: number; message: quorum.Message }) => quorum.encodeMessage(life, message), inner: [] }
+    case 'primary-backup':
+    case 'chain': return { decode: ordered.decodeMessage, encode: ordered.encodeMessage, inner: [] }
     case 'pbft': {
       const group = new Group('simulated', liar, members, signer)
       return {

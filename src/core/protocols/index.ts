@@ -4,9 +4,10 @@ import { LEVELS, withDefaults, type Level, type Operation, type OptionDescriptio
 import { PAXOS } from '../paxos/description'
 import { PBFT } from '../pbft/description'
 import { RAFT } from '../raft/description'
+import { CHAIN, PRIMARY_BACKUP } from '../replication/ordered/description'
 import { QUORUM } from '../replication/quorum/description'
 
-export const PROTOCOLS: Readonly<Record<ProtocolName, ProtocolDescription>> = { raft: RAFT, paxos: PAXOS, pbft: PBFT, quorum: QUORUM }
+export const PROTOCOLS: Readonly<Record<ProtocolName, ProtocolDescription>> = { raft: RAFT, paxos: PAXOS, pbft: PBFT, 'primary-backup': PRIMARY_BACKUP, chain: CHAIN, quorum: QUORUM }
 export const PROTOCOL_NAMES = Object.keys(PROTOCOLS) as readonly ProtocolName[]
 
 const ALL = { ...RAFT.options, ...PAXOS.options, ...PBFT.options, ...QUORUM.options }

@@ -6,6 +6,7 @@ import { paxosOptionsOf, paxosProtocol } from '../../core/paxos'
 import { liarProtocol, type LiarMachine, type PbftOptions } from '../../core/pbft'
 import type { ProtocolOptions } from '../../core/protocols'
 import { raftOptionsOf, raftProtocol } from '../../core/raft'
+import { orderedProtocol } from '../../core/replication/ordered'
 import { quorumOptionsOf, quorumProtocol } from '../../core/replication/quorum'
 import type { Behaviour, MemberAddress, NodeStart, SigningKeys } from '../../contract/agent'
 import { DRIVER_LIMITS, type DriverLimits } from '../driver'
@@ -38,7 +39,10 @@ export function limitsOf(options: ProtocolOptions): Partial<DriverLimits> {
 }
 
 /** The machine of each protocol, as a node starts it. */
-const MACHINES: Readonly<Record<ProtocolName, (start: NodeStart) => Result<ChosenProtocol, 'bad-start'>>> = { raft: raftOf, paxos: paxosOf, pbft: pbftOf, quorum: quorumOf }
+const MACHINES: Readonly<Record<ProtocolName, (start: NodeStart) => Result<ChosenProtocol, 'bad-start'>>> = {
+  raft: raftOf, paxos: paxosOf, pbft: pbftOf, quorum: quorumOf,
+  'primary-backup': () => ok({ protocol: orderedProtocol('primary-backup'), behave: honest }), chain: () => ok({ protocol: orderedProtocol('chain'), behave: honest }),
+}
 
 export const protocolOf = (start: NodeStart): Result<ChosenProtocol, 'bad-start'> => MACHINES[start.protocol](start)
 

@@ -1,16 +1,19 @@
 /** Which cells of the ledger and which deeds a protocol can reach at all. */
 import type { ProtocolName } from '../../core/machine'
+import { CONFIGURED } from '../configuration/settings'
 import { FAULT_KINDS, PHASES, type FaultKind, type Phase } from '../plan'
 import { isStore, STORE_PHASES } from '../stores/settings'
 import { DEEDS, type Deed } from '../types'
 
+const LED: readonly ProtocolName[] = ['raft', 'paxos', ...CONFIGURED]
+
 const ONLY: Readonly<Partial<Record<Deed, readonly ProtocolName[]>>> = {
   // A client of PBFT takes what f + 1 replicas answer alike, by no lease and no index, and no single member has answered it.
-  'lease-read': ['raft', 'paxos'], 'index-read': ['raft', 'paxos'], 'follower-read': ['raft', 'paxos'],
+  'lease-read': ['raft', 'paxos'], 'index-read': LED, 'follower-read': LED,
   // The replicas of PBFT are fixed: it refuses to change them.
-  'member-added': ['raft', 'paxos'], 'member-removed': ['raft', 'paxos'], 'config-change': ['raft', 'paxos'],
-  // Only Raft has logs whose ends another leader's replace; in the others a place may get another value, and nothing behind it goes.
-  'truncation': ['raft'],
+  'member-added': LED, 'member-removed': LED, 'config-change': LED,
+  // Only these have logs whose ends another leader's replace; in the others a place may get another value, and nothing behind it goes.
+  'truncation': ['raft', ...CONFIGURED],
   // Views are PBFT's, and only of it do plans have liars: Raft and Paxos are for nodes that crash.
   'view-change': ['pbft'], 'misbehaviour-proved': ['pbft'], 'equivocation': ['pbft'],
   // Only PBFT executes what is not decided, in a profile of its own.

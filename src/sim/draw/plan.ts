@@ -1,6 +1,7 @@
 /** A whole plan from a seed. */
 import type { Random } from '../../core/base'
 import type { ProtocolName } from '../../core/machine'
+import { CONFIGURED, withConfiguration } from '../configuration/settings'
 import { PLAN_VERSION, type PlanOverrides, type Profile, type SimulationPlan } from '../plan'
 import { possibleProfiles, traitsOf } from '../profiles'
 import { adapterOf } from '../protocols'
@@ -14,8 +15,8 @@ const DURATIONS_MS = [10_000, 20_000, 20_000, 30_000, 45_000]
 /** In longest election timeouts; generous, since it ends as soon as everything has come together. */
 const LIVENESS_ELECTIONS = 110
 
-/** Seeds of a store also draw the profiles that other kinds run only at night. */
-const STORE_WEIGHT = 2
+/** Seeds of the other kinds also draw the profiles that the consensus protocols run only at night. */
+const NIGHTLY_WEIGHT = 2
 
 /** The plan of `seed`. What is overridden is fixed before the rest is drawn, so that the rest fits to it. */
 export function drawPlan(protocol: ProtocolName, seed: number, asked: PlanOverrides = {}): SimulationPlan {
@@ -29,7 +30,7 @@ export function drawPlan(protocol: ProtocolName, seed: number, asked: PlanOverri
   const overrides = { ...settings?.(drawn, all, streamOf(seed, `draw ${profile} settings`)), ...asked }
   const durationMs = overrides.durationMs ?? DURATIONS_MS[random.integer(0, DURATIONS_MS.length)] ?? DURATION_MS
   const { timing, synchrony, network, turnMs } = { ...drawn, ...definedOf(overrides, 'timing', 'synchrony', 'network', 'turnMs') }
-  const options = overrides.options ?? drawn.options
+  const options = overrides.options ?? (CONFIGURED.includes(protocol) ? { ...drawn.options, readMode: 'index' } : drawn.options)
   const ids = all.slice(0, nodes)
   const faultsMax = adapterOf(protocol).faultsMax(nodes)
   const byzantine = overrides.byzantine ?? drawByzantine(protocol, profile, ids, faultsMax, durationMs, seed)
@@ -47,12 +48,13 @@ export function drawPlan(protocol: ProtocolName, seed: number, asked: PlanOverri
     workload: overrides.workload ?? drawn.workload,
     options, byzantine, faults: [...faults].sort((one, other) => one.atMs - other.atMs),
   }
+  if (CONFIGURED.includes(protocol)) return withConfiguration(plan, overrides.configuration)
   return isStore(protocol) ? { ...plan, store: overrides.store ?? drawStore(protocol, profile, nodes, seed), faults: plan.faults.map(withStoreMoment) } : plan
 }
 
 /** What a seed aims at by itself. */
 function drawProfile(protocol: ProtocolName, random: Random): Profile {
-  const weights = possibleProfiles(protocol).map((profile) => ({ profile, weight: traitsOf(profile).weight ?? (isStore(protocol) ? STORE_WEIGHT : 0) }))
+  const weights = possibleProfiles(protocol).map((profile) => ({ profile, weight: traitsOf(profile).weight ?? (isStore(protocol) || CONFIGURED.includes(protocol) ? NIGHTLY_WEIGHT : 0) }))
   let draw = random.next() * weights.reduce((sum, { weight }) => sum + weight, 0)
   return weights.find(({ weight }) => (draw -= weight) < 0)?.profile ?? 'mixed'
 }

@@ -126,7 +126,29 @@ const answersComeLate: Scene = (atMs, { electionMs, ids, spares }, random) => {
   ]
 }
 
+/** A long partition with the majority of the votes on one side. The other side may have the head, the tail, or most of the data. */
+const longSplit: Scene = (atMs, { electionMs, ids, spares }, random) => {
+  const all = shuffled(random, [...ids, ...spares])
+  const few = all.length >> 1
+  return [{ kind: 'partition', shape: 'groups', groups: [all.slice(0, few).sort(), all.slice(few).sort()], atMs, untilMs: ms(atMs + electionMs * (5 + 8 * random.next())) }]
+}
+
+/** A member is left out and returns. While it joins somebody restarts, and the joiner may be cut off again. */
+const upsetJoin: Scene = (atMs, { electionMs, ids }, random) => {
+  const node = pick(random, ids) ?? 'n1'
+  const backAtMs = ms(atMs + electionMs * (2 + 2 * random.next()))
+  const during = (elections: number) => {
+    const fromMs = ms(backAtMs + electionMs * random.next())
+    return { atMs: fromMs, untilMs: fromMs + ms(electionMs * elections * random.next()), when: 'in-reconfiguration' as const }
+  }
+  const faults: FaultEvent[] = [
+    { kind: 'crash', node, atMs, untilMs: backAtMs }, { kind: 'crash', node: pick(random, ['leader', ...ids]) ?? node, ...during(0.3) }, { kind: 'partition', shape: 'isolate', node, ...during(4) },
+  ]
+  return faults.slice(0, random.integer(2, 4))
+}
+
 const SCENES = {
+  longSplit, upsetJoin,
   cutAfterRound, restartAfterAnswer, answersComeLate, oneAfterTheOther, deposedWithSlowDisk, handedOverAndCut, forgottenLeader, abandonedChange, mostLeave, leftBehind, darkAfterCommit,
 } as const satisfies Readonly<Record<string, Scene>>
 export type SceneName = keyof typeof SCENES

@@ -32,7 +32,7 @@ export interface Adapter {
   readonly isLeaderless?: boolean
   begin(plan: SimulationPlan): AdaptedProtocol
   /** What its terms are called, and how one is written by a machine that knows the members. */
-  readonly epochWord: 'term' | 'ballot' | 'view'
+  readonly epochWord: 'term' | 'ballot' | 'view' | 'epoch'
   epochText(machine: ProtocolMachine, term: number): string
   readonly invariants: readonly Invariant<ProtocolMachine>[]
   /** Rises whenever a machine has replaced entries of its log; 0 for protocols that never do. */

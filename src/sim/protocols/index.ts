@@ -1,6 +1,7 @@
 /** The protocols that can be simulated. */
 import type { ProtocolName } from '../../core/machine'
 import type { Adapter } from './adapter'
+import { orderedAdapter } from './ordered'
 import { paxosAdapter } from './paxos'
 import { pbftAdapter } from './pbft'
 import { quorumAdapter } from './quorum'
@@ -9,7 +10,9 @@ import { raftAdapter } from './raft'
 export { raftAdapter }
 export type { AdaptedProtocol, Adapter, ReplyCount } from './adapter'
 
-const ADAPTERS: Readonly<Record<ProtocolName, Adapter>> = { raft: raftAdapter, paxos: paxosAdapter, pbft: pbftAdapter, quorum: quorumAdapter }
+const ADAPTERS: Readonly<Record<ProtocolName, Adapter>> = {
+  raft: raftAdapter, paxos: paxosAdapter, pbft: pbftAdapter, 'primary-backup': orderedAdapter('primary-backup'), chain: orderedAdapter('chain'), quorum: quorumAdapter,
+}
 
 export const PROTOCOLS = Object.keys(ADAPTERS) as readonly ProtocolName[]
 

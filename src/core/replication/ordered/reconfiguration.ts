@@ -1,0 +1,90 @@
+/** When a member asks for a new configuration, which one it asks for, and how it adopts what the configuration group has decided. */
+import { decodeConfiguration, encodeConfiguration, type Configuration, type Seat } from './configuration'
+import { settleWish, withControl } from './controls'
+import { Epoch } from './epoch'
+import { isGone, isReady } from './joining'
+import { answers, meetPeers, ownHeartbeat, sendHeartbeats } from './presence'
+import { dropReads } from './reads'
+import type { OrderedState } from './state'
+
+const NO_DATA = new Uint8Array(0)
+
+/** True if this epoch cannot commit: a member has restarted, or somebody who is waited for is silent. */
+function isBroken(state: OrderedState): boolean {
+  const { isSeated, partners, joiner, configuration, number } = state.epoch
+  const hasRestarted = ({ id, life }: Seat): boolean => {
+    const alive = state.peers.get(id)?.alive
+    return alive?.epoch === number && alive.life !== life
+  }
+  return !isSeated || partners.some((id) => !answers(state, id)) || configuration.members.some(hasRestarted) || (joiner?.receiver.counts === true && isGone(state, joiner))
+}
+
+/** Asks again with every heartbeat while there is a reason. Only members ask: no other is known to hold what is committed. */
+export function tickReconfiguration(state: OrderedState): void {
+  const { epoch, wish, ticks } = state
+  const { configuration, joiner } = epoch
+  if (state.told.epoch > epoch.number) return
+  state.brokenTicks = epoch.isMember && isBroken(state) ? state.brokenTicks + 1 : 0
+  const joins = joiner !== null && isReady(state, joiner) && !isGone(state, joiner) ? [joiner] : []
+  if ((state.brokenTicks === 0 && joins.length === 0 && wish === null) || ticks - state.askedAtTick < state.config.timing.heartbeatTicks) return
+  const members = survivors(state)
+  if (members.length === 0) return
+  const next: Configuration = { ...configuration, epoch: epoch.number + 1, members: [...members, ...joins], committed: Math.max(configuration.committed, state.log.committed) }
+  const wished = wish === null ? next : withControl(next, wish.control)
+  state.askedAtTick = ticks
+  state.out.reconfigure = { expected: epoch.number === 0 ? null : encodeConfiguration(configuration), next: encodeConfiguration(wished.members.length > 0 ? wished : next) }
+}
+
+/** Returns the members that answer and have lost nothing, in their new order; none while a member may still say its first word. */
+function survivors(state: OrderedState): readonly Seat[] {
+  const { log, peers, epoch: { configuration } } = state
+  const heard = []
+  for (const seat of configuration.members.filter(({ id }) => answers(state, id))) {
+    const alive = seat.id === state.config.nodeId ? ownHeartbeat(state) : peers.get(seat.id)?.alive
+    if (!alive) return []
+    heard.push({ ...alive, id: seat.id, isSeated: alive.life === seat.life })
+  }
+  const claimed = [...peers].map(([id, { alive }]) => (alive !== null && alive.epoch <= configuration.epoch && answers(state, id) ? alive.committed : 0))
+  const committed = Math.max(configuration.committed, log.committed, ...claimed)
+  // A member may come back with an older copy of its disk.
+  const whole = heard.filter(({ isSeated, lastIndex }) => isSeated || lastIndex >= committed)
+  const [front] = whole
+  if (front === undefined) {
+    if (!state.hasToldLoss) state.out.events.push({ kind: 'forgot', index: committed, lastIndex: log.lastIndex })
+    state.hasToldLoss = true
+    return []
+  }
+  if (front.isSeated) return whole
+  // More may be committed than anybody knows. So a member that has restarted stays in front only if no log is newer than its own.
+  const first = whole.reduce((best, each) => ((each.lastEpoch - best.lastEpoch || each.lastIndex - best.lastIndex) > 0 ? each : best))
+  return [first, ...whole.filter((each) => each !== first)]
+}
+
+/** The member goes on in its epoch until the new configuration is durable, as if it had been told later. */
+export function told(state: OrderedState, bytes: Uint8Array): void {
+  const configuration = decodeConfiguration(bytes)
+  if (configuration === null || configuration.epoch <= state.told.epoch) return
+  state.told = configuration
+  state.log.keep(configuration)
+}
+
+export function adopt(state: OrderedState): void {
+  const { log, epoch: before, role, out: { events } } = state
+  dropReads(state)
+  const epoch = new Epoch(state.durable, state, log.committed)
+  const term = epoch.number
+  state.epoch = epoch
+  state.brokenTicks = 0
+  state.askedAtTick = -Infinity
+  if (epoch.isMember) state.incoming = null
+  else log.truncate(log.committed + 1)
+  if (epoch.leads) log.append({ index: log.lastIndex + 1, term, kind: 'no-op', data: NO_DATA })
+  else state.loseProposals()
+  meetPeers(state)
+  sendHeartbeats(state)
+  settleWish(state)
+  events.push({ kind: 'term-changed', term }, { kind: 'members-changed', members: epoch.claims, index: log.committed })
+  if (state.role !== role) events.push({ kind: 'role-changed', role: state.role, term, why: 'the configuration has changed' })
+  events.push({ kind: 'leader-changed', leaderId: state.leaderId, term })
+  if (before.isOnRoster && !epoch.isOnRoster) events.push({ kind: 'removed', index: log.committed })
+}
