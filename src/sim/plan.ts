@@ -149,6 +149,13 @@ export interface ConfigurationPlan {
   readonly lateShare: number
 }
 
+/** Clients that measure, beside those of the workload. */
+export interface MeterPlan {
+  readonly writers: number
+  readonly readers: number
+  readonly valueBytes: number
+}
+
 export type LiarBehaviour = 'equivocate' | 'forge' | 'replay' | 'withhold' | 'garbage' | 'silent' | 'reuse' | 'starve' | 'foresee'
 
 /** At most f of the nodes, and only where the protocol is Byzantine fault tolerant. */
@@ -272,6 +279,7 @@ export interface SimulationPlan {
   readonly disk: DiskPlan
   readonly clocks: readonly ClockPlan[]
   readonly workload: WorkloadPlan
+  readonly meter?: MeterPlan
   readonly options: ProtocolPlan
   readonly store?: StorePlan
   readonly configuration?: ConfigurationPlan

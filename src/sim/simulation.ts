@@ -1,6 +1,7 @@
 /** One simulation: a pure function of its plan. */
 import type { ClusterMoment } from '../core/observation'
 import { Cluster } from './cluster'
+import { Meter } from './compare/meter'
 import { judge } from './judge'
 import { Liveness } from './liveness'
 import { momentOf } from './moment'
@@ -20,6 +21,7 @@ import { clientsOf, Workload } from './workload'
 
 export class Simulation {
   readonly plan: SimulationPlan
+  readonly meter: Meter | null
   readonly #queue = new EventQueue<SimulatedNode>()
   readonly #trace: Trace
   readonly #cluster: Cluster
@@ -61,6 +63,7 @@ export class Simulation {
     this.#store = store
     this.#workload.begin(store ? Array.from({ length: plan.workload.clients }, (_, i) => new StoreClient(i, cluster, store)) : clientsOf(cluster, this.#workload))
     if (store) refillRotten(cluster)
+    this.meter = plan.meter ? new Meter(cluster, plan.meter) : null
     nemesis.begin()
   }
 

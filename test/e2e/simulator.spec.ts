@@ -1,7 +1,8 @@
 /** The simulator as a person uses it: watched, stepped, scrubbed, forked; and a broken assumption explained. */
 import type { Page } from '@playwright/test'
+import { PROTOCOL_NAMES } from '../../src/core/protocols'
 import { expect, screenshotPath, test } from './support'
-import { chooseTheme } from './support/story'
+import { accessibilityOf, chooseTheme } from './support/story'
 
 const openSimulator = async (page: Page): Promise<void> => {
   await page.getByRole('link', { name: 'Simulator' }).click()
@@ -104,4 +105,20 @@ test('one liar too many breaks PBFT, and the shortest run says how', async ({ qu
   }
   await broken.getByRole('button', { name: 'Open the shortest run' }).click()
   await expect.poll(() => timeMs(page)).toBe(0)
+})
+
+test('all kinds run side by side, and a figure opens its run', async ({ quorate: { page } }) => {
+  test.slow()
+  await openSimulator(page)
+  await page.getByRole('tab', { name: 'Side by side' }).click()
+  await expect(page.getByRole('rowheader', { name: /seed 1$/ })).toHaveCount(PROTOCOL_NAMES.length, { timeout: 180_000 })
+  await page.getByRole('switch', { name: 'Locks and queues work' }).click()
+  await expect(page.getByRole('rowheader', { name: /^Quorum/ })).toContainText('has no locks or queues')
+  await expect(page.getByText(/The leader is killed\. Writes paused for .* s in Raft.*Quorum.* went on/)).toBeVisible()
+  await page.screenshot({ path: screenshotPath('side-by-side') })
+  expect((await accessibilityOf(page)).violations).toEqual([])
+  await page.getByTitle('Open the run of Quorum with seed 1').first().click()
+  await expect(clock(page)).toHaveText(/^0:02\.000/, { timeout: 60_000 })
+  await expect(page.getByRole('region', { name: 'Run', exact: true })).toContainText('Quorum')
+  await page.screenshot({ path: screenshotPath('side-by-side-run') })
 })

@@ -329,7 +329,7 @@ test('causal convergence is judged as by trying every order of the writes, and i
     }
     const history = serial(...lines)
     const report = checkConsistency(history, 'register', 'causal-convergence')
-    expect(report.verdict, lines.join(' ')).toBe(convergesByForce(history) ? 'ok' : 'violated')
+    expect(report.verdict, JSON.stringify(lines)).toBe(convergesByForce(history) ? 'ok' : 'violated')
     if (report.verdict === 'ok' || verdict(history, 'causal') !== 'ok') continue
     onlyCausal++
     expect(verdicts({ operations: report.evidence })).toMatchObject({ 'causal': 'ok', 'causal-convergence': 'violated' })

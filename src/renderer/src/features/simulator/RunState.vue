@@ -14,13 +14,13 @@ const inForce = computed(() => props.frame.faults.filter((fault) => fault.isInFo
 const outcome = computed(() => {
   const { isDone, verdict } = props.frame
   if (!isDone || verdict === null) return null
-  return [t(`simulator.force.${verdict === 'linearizable' ? 'clean' : 'undecided'}`), ...(props.isBeyond ? [t('simulator.force.another')] : [])].join(' ')
+  return [t(`simulator.force.${verdict === 'linearizable' ? 'clean' : verdict === 'not-checked' ? 'held' : 'undecided'}`), ...(props.isBeyond ? [t('simulator.force.another')] : [])].join(' ')
 })
 </script>
 
 <template>
   <ul class="facts" :aria-label="t('simulator.facts.label')"><li v-for="fact of facts" :key="fact">{{ fact }}</li></ul>
-  <p v-if="outcome" class="line" role="status"><StateMark bare :state="frame.verdict === 'linearizable' ? 'quorate' : 'unknown'" :size-px="14" aria-hidden="true" /> {{ outcome }}</p>
+  <p v-if="outcome" class="line" role="status"><StateMark bare :state="frame.verdict === 'inconclusive' ? 'unknown' : 'quorate'" :size-px="14" aria-hidden="true" /> {{ outcome }}</p>
   <p v-else class="line" :title="inForce"><template v-if="inForce"><b>{{ t('simulator.force.label') }}</b> {{ inForce }}</template><template v-else>{{ t('simulator.force.none') }}</template></p>
 </template>
 

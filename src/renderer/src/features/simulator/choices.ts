@@ -63,6 +63,9 @@ export function planOf(choices: Choices): SimulationPlan {
   return beyond ? beyondTheModel(plan) : plan
 }
 
+/** Only liars and leases have an assumption that can be broken here. */
+export const hasBeyond = (protocol: Protocol): boolean => PROTOCOLS[protocol].mayLie || 'reads' in PROTOCOLS[protocol].options
+
 /** The same plan with one assumption of its protocol broken, and what shows it brought about. */
 export const beyondTheModel = (plan: SimulationPlan): SimulationPlan => (PROTOCOLS[plan.protocol].mayLie ? withTooManyLiars(plan) : withSlowClock(plan))
 

@@ -17,7 +17,8 @@ export function factsOf(plan: SimulationPlan): readonly Phrase[] {
     .map(([kind, share]) => faultPhrase({ kind, share, atMs: 0, untilMs: durationMs }))
   return [
     model,
-    ...(PROTOCOLS[plan.protocol].mayLie ? [] : [fact(`reads-${plan.options.readMode}`)]),
+    ...('reads' in PROTOCOLS[plan.protocol].options ? [fact(`reads-${plan.options.readMode}`)] : []),
+    ...(plan.store ? [fact(plan.store.conflicts, { level: plan.store.level })] : []),
     ...plan.byzantine.map((liar) => (liar.kind === 'twins' ? fact('twins', { node: liar.node }) : fact(liar.behaviour, { node: liar.node, from: clockOf(liar.fromMs), until: clockOf(liar.untilMs) }))),
     ...plan.clocks.filter(({ rate }) => Math.abs(rate - 1) > RATE_OFF_MIN).map(({ node, rate }) => faultPhrase({ kind: 'clock-drift', node, rate, atMs: 0, untilMs: durationMs })),
     ...rates,

@@ -1,7 +1,7 @@
 /** What the page asks of the worker that simulates, and what it is told. Plain data both ways. */
 import type { ClusterMoment } from '../../../../core/observation'
 import type { EpochTimeline } from '../../../../core/observe/types'
-import type { Explanation, FaultEvent, LinearizabilityVerdict, LogRow, NodeSummary, SimulationCounts, SimulationPlan, TraceEvent, Violation } from '../../../../sim'
+import type { Explanation, FaultEvent, Figures, LinearizabilityVerdict, LogRow, NodeSummary, SimulationCounts, SimulationPlan, TraceEvent, Violation } from '../../../../sim'
 
 export type ToSimulator =
   | { readonly kind: 'open'; readonly plan: SimulationPlan; readonly originMs: number }
@@ -19,6 +19,14 @@ export type ToSimulator =
   | { readonly kind: 'inject'; readonly fault: FaultEvent }
   /** Looks for the shortest run that breaks the same invariant. May take long; end the worker to give up. */
   | { readonly kind: 'explain' }
+  /** Runs a plan of the comparison, and keeps nothing of it. */
+  | { readonly kind: 'measure'; readonly plan: SimulationPlan }
+
+export interface MeasuredRun {
+  readonly plan: SimulationPlan
+  /** Null if an invariant broke first. */
+  readonly figures: Figures | null
+}
 
 export interface MessageUnderWay {
   readonly id: number
@@ -92,6 +100,7 @@ export interface ShortestRun {
 export type FromSimulator =
   /** An answer to a request, or how it goes on after one. */
   | { readonly kind: 'frame'; readonly isAnswer: boolean; readonly frame: SimulatorFrame; readonly branches: readonly Branch[] }
+  | { readonly kind: 'measured'; readonly run: MeasuredRun }
   | { readonly kind: 'explained'; readonly shortest: ShortestRun }
   /** The simulator itself broke; its text is for a report. */
   | { readonly kind: 'failed'; readonly message: string }

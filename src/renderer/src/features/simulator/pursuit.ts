@@ -2,6 +2,7 @@
  * Answers what the page asks, at once: where the simulation has to run first, what was recorded of the moment wanted, or how far it has come. Then it
  * runs in stretches, hears what is asked meanwhile, and tells the frame of that very moment once it is there.
  */
+import { Simulation, type SimulationPlan } from '../../../../sim'
 import { Branches, FIRST_BRANCH } from './branches'
 import type { SimulatorSession } from './session'
 import type { FromSimulator, ToSimulator } from './messages'
@@ -36,10 +37,17 @@ export class Pursuit {
 
   receive(request: ToSimulator): void {
     try {
-      this.#answer(request)
+      if (request.kind === 'measure') this.#measure(request.plan)
+      else this.#answer(request)
     } catch (error) {
       this.#broke(error)
     }
+  }
+
+  #measure(plan: SimulationPlan): void {
+    const simulation = new Simulation(plan)
+    simulation.runUntil(plan.durationMs)
+    this.#around.tell({ kind: 'measured', run: { plan, figures: simulation.meter?.figures ?? null } })
   }
 
   #answer(request: ToSimulator): void {

@@ -17,6 +17,8 @@ const DRAWN: Origin = { isBeyond: false, isShortened: false }
 
 export const useSimulator = defineStore('simulator', () => {
   const choices = ref<Choices>(FIRST_CHOICES)
+  const tab = ref('run')
+  const isBegun = ref(false)
   const frame = shallowRef<SimulatorFrame | null>(null)
   const branches = shallowRef<readonly Branch[]>([])
   const failure = shallowRef<string | null>(null)
@@ -38,7 +40,7 @@ export const useSimulator = defineStore('simulator', () => {
       failure.value = message.message
       isExplaining.value = false
       player.pause()
-    } else {
+    } else if (message.kind === 'frame') {
       frame.value = message.frame
       branches.value = message.branches
       if (atEnd.value) player.pause()
@@ -58,12 +60,21 @@ export const useSimulator = defineStore('simulator', () => {
   function open(plan: SimulationPlan, from: Origin): void {
     shortest.value = null
     origin.value = from
+    isBegun.value = true
     begin({ kind: 'open', plan, originMs })
   }
   return {
-    choices, frame, branches, failure, shortest, isExplaining, origin, originMs, isPlaying: player.isPlaying, speed: player.speed, pause,
+    tab, isBegun, choices, frame, branches, failure, shortest, isExplaining, origin, originMs, isPlaying: player.isPlaying, speed: player.speed, pause,
     /** What the choices make. */
     start: (): void => { open(planOf(choices.value), { ...DRAWN, isBeyond: choices.value.beyond }) },
+    /** A run of the comparison. */
+    openAt: (plan: SimulationPlan, atMs: number): void => {
+      frame.value = null
+      tab.value = 'run'
+      choices.value = { ...FIRST_CHOICES, protocol: plan.protocol, nodes: plan.nodes, seed: plan.seed }
+      open(plan, DRAWN)
+      link.goTo(atMs)
+    },
     openShortest: (): void => { if (shortest.value) open(shortest.value.plan, { ...origin.value, isShortened: true }) },
     play: (): void => { if (frame.value) player.play(atEnd.value ? 0 : frame.value.nowMs) },
     step: (): void => { player.pause(); link.ask({ kind: 'step' }) },

@@ -7,6 +7,7 @@ import hosts from './hosts'
 import incidents from './incidents'
 import member from './member'
 import cockpit from './cockpit'
+import compare from './compare'
 import options from './options'
 import pages from './pages'
 import routes from './routes'
@@ -16,4 +17,4 @@ import shell from './shell'
 import simulator from './simulator'
 import vitals from './vitals'
 
-export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...member, ...hosts, ...incidents, ...simulator, ...vitals, failures, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }
+export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, failures, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }

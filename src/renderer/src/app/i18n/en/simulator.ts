@@ -2,7 +2,7 @@ export default {
   simulator: {
     title: 'Simulator', intro: 'The very code of the nodes, on simulated clocks, networks and disks. Equal choices give the same run, event for event; every invariant is checked after every step.',
     waiting: 'Preparing the simulation', broke: 'The simulator stopped: {message}', run: '{protocol} · {nodes} nodes · seed {seed}', drawing: 'Members and messages under way', look: 'Look',
-    protocols: { raft: 'Raft', paxos: 'Multi-Paxos', pbft: 'PBFT' },
+    protocols: { raft: 'Raft', paxos: 'Multi-Paxos', pbft: 'PBFT', 'primary-backup': 'Primary-backup', chain: 'Chain', quorum: 'Quorum', 'multi-primary': 'Multi-primary' },
     setup: {
       heading: 'Set-up', protocol: 'Protocol', nodes: 'Nodes', seed: 'Seed', seedHint: 'Delays, losses and the schedule of faults are drawn from it.', draw: 'Draw another seed', profile: 'Aimed at', synchrony: 'System model', faults: 'Faults', start: 'Simulate',
       toleratesLiars: 'Tolerates {n} liar or crash | Tolerates {n} liars or crashes', toleratesCrashes: 'Crashes tolerated: {n}',
@@ -52,13 +52,13 @@ export default {
     },
     kinds: 'Kinds of messages under way',
     lies: 'lies',
-    force: { label: 'Faults in force:', none: 'No fault is in force.', clean: 'Nothing was broken: every invariant held, and what the clients saw is linearizable.', undecided: 'No invariant was broken. Whether what the clients saw is linearizable could not be decided.', another: 'Another seed may show it.' },
+    force: { label: 'Faults in force:', none: 'No fault is in force.', clean: 'Nothing was broken: every invariant held, and what the clients saw is linearizable.', held: 'Nothing was broken: every invariant held. This run promises no linearizability.', undecided: 'No invariant was broken. Whether what the clients saw is linearizable could not be decided.', another: 'Another seed may show it.' },
     facts: {
       label: 'What this run is made of', 'synchronous': 'Synchronous: no message takes longer than {ms} ms', 'partially-synchronous': 'Partially synchronous: {ms} ms at most from {time} on', 'asynchronous': 'Asynchronous: a message may take any time',
-      'reads-index': 'Reads ask a quorum', 'reads-lease': 'Reads by lease', 'twins': '{node} lies: two copies of it run',
+      'last-write': 'Clients ask for {level}; the last write wins', 'siblings': 'Clients ask for {level}; siblings are kept', 'reads-index': 'Reads ask a quorum', 'reads-lease': 'Reads by lease', 'twins': '{node} lies: two copies of it run',
       'equivocate': '{node} equivocates from {from} to {until}', 'forge': '{node} forges from {from} to {until}', 'replay': '{node} replays old messages from {from} to {until}', 'withhold': '{node} withholds messages from {from} to {until}', 'garbage': '{node} sends garbage from {from} to {until}', 'silent': '{node} is silent from {from} to {until}', 'reuse': '{node} shows genuine words of others in the wrong place from {from} to {until}', 'starve': '{node} starves one client from {from} to {until}', 'foresee': '{node} foresees the marks of reads from {from} to {until}',
     },
-    epochs: { raft: 'term {epoch}', paxos: 'ballot {epoch}', pbft: 'view {epoch}' },
+    epochs: { 'primary-backup': 'configuration {epoch}', chain: 'configuration {epoch}', raft: 'term {epoch}', paxos: 'ballot {epoch}', pbft: 'view {epoch}' },
     roles: { 'follower': 'a follower', 'pre-candidate': 'a candidate for the pre-vote', 'candidate': 'a candidate', 'leader': 'the leader', 'learner': 'a learner', 'primary': 'the primary', 'replica': 'a replica' },
     whoever: { leader: 'the current leader', follower: 'a follower' },
     ends: { killed: 'it is killed', torn: 'it is killed in the middle of a write', power: 'the power fails', restarted: 'its machine is restarted', down: 'it stays down', storage: 'its storage has failed' },

@@ -5,6 +5,7 @@ import hosts from './hosts'
 import incidents from './incidents'
 import member from './member'
 import cockpit from './cockpit'
+import compare from './compare'
 import options from './options'
 import pages from './pages'
 import routes from './routes'
@@ -15,4 +16,4 @@ import simulator from './simulator'
 import ui from './ui'
 import vitals from './vitals'
 
-export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...member, ...hosts, ...incidents, ...simulator, ...vitals, failures, sentences: CHINESE.sentences }
+export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, failures, sentences: CHINESE.sentences }

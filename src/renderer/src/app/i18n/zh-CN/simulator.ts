@@ -2,7 +2,7 @@ export default {
   simulator: {
     title: '模拟器', intro: '节点的同一份代码，运行在模拟的时钟、网络和磁盘上。相同的选择给出逐事件相同的运行；每一步之后检查全部不变式。',
     waiting: '正在准备模拟', broke: '模拟器已停止：{message}', run: '{protocol} · {nodes} 个节点 · 种子 {seed}', drawing: '成员与在途消息', look: '查看',
-    protocols: { raft: 'Raft', paxos: 'Multi-Paxos', pbft: 'PBFT' },
+    protocols: { raft: 'Raft', paxos: 'Multi-Paxos', pbft: 'PBFT', 'primary-backup': '主备', chain: '链式', quorum: '法定人数', 'multi-primary': '多主' },
     setup: {
       heading: '设置', protocol: '协议', nodes: '节点数', seed: '种子', seedHint: '延迟、丢失和故障安排都由它抽取。', draw: '换一个种子', profile: '侧重', synchrony: '系统模型', faults: '故障', start: '开始模拟',
       toleratesLiars: '容忍 {n} 个说谎或崩溃的节点', toleratesCrashes: '容忍 {n} 个崩溃的节点',
@@ -52,13 +52,13 @@ export default {
     },
     kinds: '在途消息的种类',
     lies: '说谎',
-    force: { label: '生效的故障：', none: '没有故障生效。', clean: '没有任何东西被破坏：全部不变式成立，客户端所见是线性一致的。', undecided: '没有不变式被破坏。客户端所见是否线性一致，未能判定。', another: '换一个种子或许会显现。' },
+    force: { label: '生效的故障：', none: '没有故障生效。', clean: '没有任何东西被破坏：全部不变式成立，客户端所见是线性一致的。', held: '全部不变式成立。此运行不承诺线性一致。', undecided: '没有不变式被破坏。客户端所见是否线性一致，未能判定。', another: '换一个种子或许会显现。' },
     facts: {
       label: '这次运行的构成', 'synchronous': '同步：任何消息不超过 {ms} 毫秒', 'partially-synchronous': '部分同步：从 {time} 起不超过 {ms} 毫秒', 'asynchronous': '异步：消息可能花费任意长的时间',
-      'reads-index': '读取询问法定人数', 'reads-lease': '租约读', 'twins': '{node} 说谎：它有两个副本在运行',
+      'last-write': '客户端请求 {level}；最后写入获胜', 'siblings': '客户端请求 {level}；保留并存版本', 'reads-index': '读取询问法定人数', 'reads-lease': '租约读', 'twins': '{node} 说谎：它有两个副本在运行',
       'equivocate': '{node} 从 {from} 到 {until} 自相矛盾', 'forge': '{node} 从 {from} 到 {until} 伪造消息', 'replay': '{node} 从 {from} 到 {until} 重放旧消息', 'withhold': '{node} 从 {from} 到 {until} 扣留消息', 'garbage': '{node} 从 {from} 到 {until} 发送乱码', 'silent': '{node} 从 {from} 到 {until} 保持沉默', 'reuse': '{node} 从 {from} 到 {until} 把他人的真实消息用在错误的地方', 'starve': '{node} 从 {from} 到 {until} 冷落一个客户端', 'foresee': '{node} 从 {from} 到 {until} 预测读取标记',
     },
-    epochs: { raft: '任期 {epoch}', paxos: '投票编号 {epoch}', pbft: '视图 {epoch}' },
+    epochs: { 'primary-backup': '配置 {epoch}', chain: '配置 {epoch}', raft: '任期 {epoch}', paxos: '投票编号 {epoch}', pbft: '视图 {epoch}' },
     roles: { 'follower': '跟随者', 'pre-candidate': '预投票的候选者', 'candidate': '候选者', 'leader': '领导者', 'learner': '学习者', 'primary': '主节点', 'replica': '副本' },
     whoever: { leader: '当时的领导者', follower: '某个跟随者' },
     ends: { killed: '被强制终止', torn: '在写入途中被强制终止', power: '断电', restarted: '机器重新启动', down: '保持停机', storage: '存储已失效' },

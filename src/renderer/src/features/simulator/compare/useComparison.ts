@@ -1,0 +1,37 @@
+/** The comparison on the page. A store, so that it is still there after a look at one of its runs. */
+import { defineStore } from 'pinia'
+import { onScopeDispose, ref, shallowRef } from 'vue'
+import { PROTOCOL_NAMES } from '../../../../../core/protocols'
+import { comparisonPlan, type Comparison } from '../../../../../sim'
+import { SimulatorLink } from '../link'
+import type { MeasuredRun } from '../messages'
+import type { Need } from './figures'
+
+export const LOADS = [{ writers: 1, readers: 1, valueBytes: 256 }, { writers: 6, readers: 3, valueBytes: 256 }, { writers: 20, readers: 10, valueBytes: 256 }, { writers: 6, readers: 3, valueBytes: 1_024 }] as const
+
+export const useComparison = defineStore('comparison', () => {
+  const choices = ref<Pick<Comparison, 'tolerates' | 'hasFaults'> & { seed: number | null; load: number }>({ seed: 1, tolerates: 1, hasFaults: true, load: 1 })
+  const needs = ref<Record<Need, boolean>>({ durable: false, fresh: false, locks: false, liars: false })
+  const runs = shallowRef<readonly MeasuredRun[]>([])
+  const failure = ref<string | null>(null)
+  const isRunning = ref(false)
+  const link = new SimulatorLink((message) => {
+    if (message.kind === 'measured') runs.value = [...runs.value, message.run]
+    if (message.kind === 'failed') failure.value = message.message
+    if (failure.value !== null || runs.value.length === PROTOCOL_NAMES.length) stop()
+  })
+  function stop(): void {
+    link.end()
+    isRunning.value = false
+  }
+  function run(): void {
+    const { load, seed, ...rest } = choices.value
+    runs.value = []
+    failure.value = null
+    isRunning.value = true
+    link.begin()
+    for (const protocol of PROTOCOL_NAMES) link.ask({ kind: 'measure', plan: comparisonPlan(protocol, { ...rest, seed: seed ?? 1, ...(LOADS[load] ?? LOADS[0]) }) })
+  }
+  onScopeDispose(stop)
+  return { choices, needs, runs, failure, isRunning, run, stop }
+})
