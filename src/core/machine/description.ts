@@ -1,5 +1,5 @@
 /** What a protocol is to its operators and to the programs around it, as data: nobody else asks for the name of a protocol. */
-import type { Fence } from '../observation'
+import type { Fence, Route } from '../observation'
 import type { MemberKind } from './control'
 import type { Level } from './levels'
 
@@ -77,6 +77,8 @@ export interface ProtocolDescription {
   readonly leaderless?: boolean
   /** True: a Raft group in the same processes says who belongs. Witnesses vote in that group alone. */
   readonly configurationGroup?: boolean
+  /** How entries travel from the member that takes writes. Left out: a star. */
+  readonly route?: Route
   /** Says why a group with these options and this many members cannot give a level; null if it can. Left out: it gives every level. */
   readonly refusesLevel?: (level: Level, options: Readonly<Partial<Record<string, OptionValue>>>, members: number) => (Unsupported & { readonly code: 'needs-agreement' | 'level-refused' }) | null
   /** Operations a second that a whole cluster on one small machine carries with ease. The load begins with it. */

@@ -7,7 +7,7 @@ import type { Result } from '../../../../core/base'
 import type { MemberKind } from '../../../../core/machine'
 import { PROTOCOLS } from '../../../../core/protocols'
 import { Field, Segmented, TextInput } from '../../ui'
-import { canChangeMembers, consequenceOf, type Asking } from './membership'
+import { canChangeMembers, consequenceOf, consequenceWithWitnesses, type Asking } from './membership'
 import PlanDialog from './PlanDialog.vue'
 import type { Sandbox } from './useSandbox'
 
@@ -20,7 +20,12 @@ const named = computed(() => (asking.value && 'nodeId' in asking.value && asking
 /** Handing on to anybody is told in other words than to one. */
 const wording = computed(() => (asking.value?.kind === 'transfer' && asking.value.nodeId === null ? 'transferAny' : (asking.value?.kind ?? 'add')))
 const isFixed = computed(() => !canChangeMembers(props.sandbox.protocol.value))
-const text = computed(() => (asking.value?.kind === 'refill' && isFixed.value ? 'refillSame' : wording.value))
+const described = computed(() => PROTOCOLS[props.sandbox.protocol.value ?? 'raft'])
+const text = computed(() => {
+  if (asking.value?.kind === 'refill' && isFixed.value) return described.value.leaderless ? 'refillStore' : 'refillSame'
+  const inOrder: Partial<Record<string, string>> = { transfer: 'transferFirst', replace: 'replaceInOrder', refill: 'replaceInOrder' }
+  return (described.value.configurationGroup ? inOrder[asking.value?.kind ?? ''] : undefined) ?? wording.value
+})
 /** As they were when it was confirmed: the plan does not change while it is carried out. */
 const confirmed = shallowRef<readonly TopologyNode[] | null>(null)
 /** Where a new node runs: `db4`, or `db4=10.0.0.8` as on the command line. */
@@ -31,8 +36,12 @@ watch(asking, (now) => {
   confirmed.value = null
   host.value = ''
 })
-const consequence = computed(() => (asking.value && !isFixed.value ? consequenceOf(asking.value, confirmed.value ?? props.members) : null))
-const kinds = computed(() => PROTOCOLS[props.sandbox.protocol.value ?? 'raft'].members)
+const consequence = computed(() => {
+  if (asking.value === null || isFixed.value) return null
+  const members = confirmed.value ?? props.members
+  const witnesses = props.sandbox.state.value?.nodes.flatMap(({ nodeId, member }) => (member === 'witness' ? [nodeId] : [])) ?? []
+  return described.value.configurationGroup ? consequenceWithWitnesses(asking.value, members, witnesses) : consequenceOf(asking.value, members)
+})
 /** What a node that is added joins as. */
 const joinsAs = computed<MemberKind>({
   get: () => (asking.value?.kind === 'add' ? (asking.value.member ?? 'voter') : 'voter'),
@@ -70,8 +79,8 @@ function call(what: Asking): Promise<Result<{ readonly nodeId: string } | null>>
     :failed="t(`lab.members.failed.${asking.kind}`, { name: named })" :done="(changed) => t(`lab.members.done.${doneWording}`, { name: changed ? nameOf(changed.nodeId) : named })" @close="asking = null"
   >
     <template v-if="asking.kind === 'add' || asking.kind === 'replace'" #default="{ busy }">
-      <Field v-if="asking.kind === 'add'" class="choice" :label="t('lab.members.joinsAs')" :hint="t(`lab.members.joins.${joinsAs}`)">
-        <Segmented v-model="joinsAs" :label="t('lab.members.joinsAs')" :options="kinds.map((value) => ({ value, text: t(`lab.members.kinds.${value}`) }))" :disabled="busy" />
+      <Field v-if="asking.kind === 'add'" class="choice" :label="t('lab.members.joinsAs')" :hint="t(`lab.members.${described.configurationGroup ? 'joinsInOrder' : 'joins'}.${joinsAs}`)">
+        <Segmented v-model="joinsAs" :label="t('lab.members.joinsAs')" :options="described.members.map((value) => ({ value, text: t(`lab.members.kinds.${value}`) }))" :disabled="busy" />
       </Field>
       <Field v-if="isOnHosts" class="choice" :label="t('hosts.newNode.host')" :hint="t(`hosts.newNode.${asking.kind}`)"><TextInput v-model="host" mono placeholder="db4=10.0.0.8" :maxlength="1024" /></Field>
     </template>

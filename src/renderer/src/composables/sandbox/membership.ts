@@ -1,7 +1,7 @@
 /** What can be asked of the members of a local cluster, and what would follow. Pure. */
-import type { MemberKind, ProtocolName } from '../../../../core/machine'
+import type { MemberKind, Operation, ProtocolName } from '../../../../core/machine'
 import { quorumSizeOf } from '../../../../core/observe'
-import { supported } from '../../../../core/protocols'
+import { PROTOCOLS, supported } from '../../../../core/protocols'
 import type { TopologyNode } from '../../../../core/observe/types'
 
 export type Asking =
@@ -20,7 +20,8 @@ type Member = Pick<TopologyNode, 'id' | 'name' | 'voter' | 'role' | 'reachabilit
 
 const answers = (member: Member): boolean => member.reachability === 'ok'
 
-export const canChangeMembers = (protocol: ProtocolName | null): boolean => protocol !== null && supported(protocol, 'change-members').ok
+export const supports = (protocol: ProtocolName | null, operation: Operation): boolean => protocol !== null && supported(protocol, operation).ok
+export const canChangeMembers = (protocol: ProtocolName | null): boolean => supports(protocol, 'change-members')
 
 /** There is somebody who can hand the lead on. Without one the group has to elect first. */
 export const isLed = (members: readonly Member[]): boolean => members.some((member) => member.role === 'leader' && answers(member))
@@ -31,7 +32,7 @@ export function memberActionsFor(member: Member, members: readonly Member[], pro
   if (!canChangeMembers(protocol)) return protocol !== null && member.reachability === 'damaged' ? ['refill'] : []
   const canLead = isLed(members) && member.voter && member.role !== 'leader' && member.role !== 'witness' && answers(member)
   const lead: readonly MemberAction[] = canLead ? ['lead'] : []
-  const promote: readonly MemberAction[] = member.voter ? [] : ['promote']
+  const promote: readonly MemberAction[] = member.voter || !PROTOCOLS[protocol ?? 'raft'].members.includes('learner') ? [] : ['promote']
   const anew = member.reachability === 'damaged' ? 'refill' : 'replace'
   return [...lead, ...promote, anew, ...(members.length > 1 ? (['remove'] as const) : [])]
 }
@@ -77,4 +78,16 @@ export function consequenceOf(asking: Asking, members: readonly Member[]): Conse
     case 'recover': return { now: standingOf(voters), after: standingOf(voters.filter(answers)), silent: silent(voters) }
     case 'transfer': return null
   }
+}
+
+/** The same with a configuration group: all members vote there, and one with data has to be left. */
+export function consequenceWithWitnesses(asking: Asking, members: readonly Member[], witnesses: readonly string[]): Consequence | null {
+  const voters = members.map((member) => ({ ...member, voter: true }))
+  const votes = consequenceOf(asking, voters)
+  if (votes === null) return null
+  const withData = voters.filter(({ id }) => !witnesses.includes(id))
+  const now = withData.filter(answers).length
+  const after = (asking.kind === 'add' && asking.member === 'witness' ? null : consequenceOf(asking, withData))?.after.answering ?? now
+  const limited = (standing: Standing, copies: number): Standing => ({ ...standing, canLose: Math.min(standing.canLose, copies - 1) })
+  return { ...votes, now: limited(votes.now, now), after: limited(votes.after, after) }
 }

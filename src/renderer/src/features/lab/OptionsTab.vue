@@ -6,7 +6,7 @@ import { useRouter } from 'vue-router'
 import { LifeBuoy, Play, Plus, Shuffle, SlidersHorizontal, Square, Trash2 } from 'lucide-vue-next'
 import { isUnderWay } from '../../../../contract/operations'
 import { lineOf, useClusters, useCommands, useDerivation, useFailure, useTime, useToasts } from '../../composables'
-import { askingOf, canChangeMembers, isLed, memberActionsFor, type Asking, type MemberAction } from '../../composables/sandbox/membership'
+import { askingOf, canChangeMembers, isLed, memberActionsFor, supports, type Asking, type MemberAction } from '../../composables/sandbox/membership'
 import MemberDialog from '../../composables/sandbox/MemberDialog.vue'
 import type { Sandbox } from '../../composables/sandbox/useSandbox'
 import { Badge, Button, ConfirmDialog, Notice, Panel } from '../../ui'
@@ -79,8 +79,8 @@ async function remove(): Promise<void> {
       <Button v-else :disabled="held || phase !== 'running'" :busy="sandbox.busy.value.has('life')" @press="sandbox.stop"><template #icon><Square :size="14" aria-hidden="true" /></template>{{ t('lab.life.stop') }}</Button>
       <template v-if="changeable">
         <Button :disabled="notRunning || isBusy" @press="asking = { kind: 'add' }"><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('lab.members.add') }}</Button>
-        <Button :disabled="!canHandOn" @press="asking = { kind: 'transfer', nodeId: null }"><template #icon><Shuffle :size="14" aria-hidden="true" /></template>{{ t('lab.members.transfer') }}</Button>
-        <Button v-if="derivation?.state === 'no-quorum' && canChangeMembers(sandbox.protocol.value)" variant="danger" :disabled="notRunning" @press="asking = { kind: 'recover' }"><template #icon><LifeBuoy :size="14" aria-hidden="true" /></template>{{ t('lab.members.recover') }}</Button>
+        <Button v-if="supports(sandbox.protocol.value, 'transfer-leadership')" :disabled="!canHandOn" @press="asking = { kind: 'transfer', nodeId: null }"><template #icon><Shuffle :size="14" aria-hidden="true" /></template>{{ t('lab.members.transfer') }}</Button>
+        <Button v-if="derivation?.state === 'no-quorum' && supports(sandbox.protocol.value, 'recover')" variant="danger" :disabled="notRunning" @press="asking = { kind: 'recover' }"><template #icon><LifeBuoy :size="14" aria-hidden="true" /></template>{{ t('lab.members.recover') }}</Button>
       </template>
       <span class="space" />
       <Button variant="danger" :disabled="held" @press="confirming = true"><template #icon><Trash2 :size="14" aria-hidden="true" /></template>{{ t('lab.life.delete') }}</Button>

@@ -1,6 +1,6 @@
 /** The options of a local cluster as a table: who runs with what, what is usual, and how each changes. Pure. */
 import { entriesKept, LEADER_OPTIONS, SNAPSHOT_AFTER_BYTES, type OptionValue } from '../../../../core/machine'
-import { optionChanges, optionNames, OPTIONS, PROTOCOLS, type OptionName, type ProtocolOptions } from '../../../../core/protocols'
+import { countsMembers, optionChanges, optionNames, optionOf, OPTIONS, PROTOCOLS, type OptionName, type ProtocolOptions } from '../../../../core/protocols'
 import type { SandboxState } from '../../../../contract/sandbox'
 
 /** A value with what it takes to write it down. */
@@ -8,12 +8,12 @@ export type Shown =
   | { readonly kind: 'choice'; readonly value: string }
   | { readonly kind: 'switch'; readonly value: boolean }
   | { readonly kind: 'members'; readonly value: readonly string[] }
-  | { readonly kind: 'entries' | 'bytes' | 'milliseconds'; readonly value: number }
+  | { readonly kind: 'entries' | 'bytes' | 'milliseconds' | 'quorum'; readonly value: number }
   | { readonly kind: 'range'; readonly fromMs: number; readonly toMs: number }
 
 export function shownAs(name: OptionName, value: OptionValue): Shown {
   const option = OPTIONS[name]
-  return { kind: option.kind === 'number' ? option.unit : option.kind, value } as Shown
+  return { kind: countsMembers(option) ? 'quorum' : option.kind === 'number' ? option.unit : option.kind, value } as Shown
 }
 
 export type InForce =
@@ -80,15 +80,16 @@ export function optionRows(state: SandboxState, isLive: boolean): readonly Optio
   const { protocol, nodes, timing: { tickMs, electionTicks, heartbeatTicks } } = state
   const runs = nodes.some(({ pid }) => pid !== null)
   const electionMs = electionTicks * tickMs
-  const chosen = optionNames(protocol).map((name) => chosenRow(state, name, OPTIONS[name].changes, (given) => shownAs(name, given[name] ?? OPTIONS[name].default)))
+  const chosen = optionNames(protocol).map((name) => chosenRow(state, name, OPTIONS[name].changes, (given) => shownAs(name, given[name] ?? optionOf(protocol, name).default)))
+  const bytes = fixedRow('snapshotAfterBytes', { kind: 'bytes', value: SNAPSHOT_AFTER_BYTES }, runs)
   const fixed = PROTOCOLS[protocol].mayLie
     ? [signingRow(state, runs), fixedRow('checkpointInterval', null, runs), fixedRow('timeoutUnit', { kind: 'milliseconds', value: electionMs }, runs)]
     : [
-      fixedRow('snapshotAfterBytes', { kind: 'bytes', value: SNAPSHOT_AFTER_BYTES }, runs),
+      bytes,
       chosenRow(state, 'trailingEntries', 'fixed', ({ snapshotAfterEntries = LEADER_OPTIONS.snapshotAfterEntries.default }) => ({ kind: 'entries', value: entriesKept(snapshotAfterEntries) })),
       fixedRow('electionTimeout', { kind: 'range', fromMs: electionMs, toMs: 2 * electionMs }, runs),
     ]
-  const all = [...chosen, ...fixed, fixedRow('heartbeat', { kind: 'milliseconds', value: heartbeatTicks * tickMs }, runs)]
+  const all = PROTOCOLS[protocol].leaderless ? [...chosen, bytes] : [...chosen, ...fixed, fixedRow('heartbeat', { kind: 'milliseconds', value: heartbeatTicks * tickMs }, runs)]
   return isLive ? all : all.map((row) => ({ ...row, inForce: { kind: 'unknown', why: 'past' }, isDefault: false, usual: null, next: null }))
 }
 

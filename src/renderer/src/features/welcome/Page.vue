@@ -6,8 +6,7 @@ import { useRouter } from 'vue-router'
 import { CREATE_TIMEOUT_MS } from '../../../../contract/sandbox'
 import type { Failure } from '../../../../core/base'
 import type { ProtocolName } from '../../../../core/machine'
-import { quorumSizeOf } from '../../../../core/observe'
-import { changedOptions, PROTOCOL_NAMES, PROTOCOLS } from '../../../../core/protocols'
+import { changedOptions, countsMembers, OPTION_NAMES, OPTIONS, PROTOCOL_NAMES, PROTOCOLS, toleratedBy, witnessesMax } from '../../../../core/protocols'
 import { useClusters, useConsole, useEngines, useFailure, useToasts } from '../../composables'
 import { Button, FailureNotice, Field, Segmented, TextInput } from '../../ui'
 import HostFields from './HostFields.vue'
@@ -27,9 +26,21 @@ const protocol = ref<ProtocolName>('raft')
 const chosen = computed(() => PROTOCOLS[protocol.value])
 const size = ref(chosen.value.sizes[1])
 watch(chosen, ({ sizes }) => { if (!sizes.includes(size.value)) size.value = sizes[1] })
-const rule = computed(() => (chosen.value.mayLie ? 'byzantine' : 'majority'))
-const tolerance = computed(() => t(`welcome.local.${chosen.value.mayLie ? 'lies' : 'tolerance'}.${size.value}`))
 const runWith = ref<ReturnType<typeof changedOptions>>({})
+const witnessCounts = computed(() => [0, 2, 4].filter((count) => count <= witnessesMax({ protocol: protocol.value, nodes: size.value })))
+const witnesses = ref(0)
+watch(witnessCounts, (counts) => { if (!counts.includes(witnesses.value)) witnesses.value = 0 })
+// An R or W that the smaller cluster cannot have is a majority again.
+watch(size, (nodes) => {
+  const over = OPTION_NAMES.filter((option) => countsMembers(OPTIONS[option]) && Number(runWith.value[option]) > nodes)
+  runWith.value = { ...runWith.value, ...Object.fromEntries(over.map((option) => [option, 0])) }
+})
+const all = computed(() => size.value + witnesses.value)
+const tolerated = computed(() => toleratedBy({ protocol: protocol.value, nodes: size.value, witnesses: witnesses.value, options: runWith.value }))
+const isConsensus = computed(() => chosen.value.leaderless !== true && chosen.value.configurationGroup !== true)
+const sizeLabel = computed(() => t(isConsensus.value ? 'welcome.local.nodes' : 'welcome.local.members'))
+const tolerance = computed(() => (isConsensus.value ? t(`welcome.local.${chosen.value.mayLie ? 'lies' : 'tolerance'}.${size.value}`)
+  : t(`welcome.local.${chosen.value.leaderless ? 'mayFail' : 'mayFailInTurn'}`, { n: tolerated.value }, tolerated.value)))
 const place = ref<'here' | 'there'>(router.currentRoute.value.query['on'] === 'hosts' ? 'there' : 'here')
 const isThere = computed(() => place.value === 'there')
 const chosenName = ref<string | null>(null)
@@ -55,7 +66,7 @@ watch(hosts, ({ length }) => {
   hostsMissing.value &&= length === 0
   failure.value = null
   // Each host gets a voter, where that many make a group.
-  if (length > size.value && chosen.value.sizes.includes(length)) size.value = length
+  if (length > all.value && chosen.value.sizes.includes(length - witnesses.value)) size.value = length - witnesses.value
 })
 const whereTo = computed(() => (isThere.value ? { hosts: hosts.value.map(({ name: host, address }) => ({ name: host, ...(address.trim() !== '' && { address: address.trim() }) })), ...portIn(port.value), ...(sshConfig.value.trim() !== '' && { sshConfig: sshConfig.value.trim() }) } : {}))
 const notice = useTemplateRef<{ $el: HTMLElement }>('notice')
@@ -75,7 +86,7 @@ async function start(): Promise<void> {
   const from = router.currentRoute.value.path
   const options = changedOptions(protocol.value, {}, runWith.value)
   // Not tied to this page: it is gone as soon as the first cluster exists, which may be before the answer comes.
-  const result = await client.call('sandbox.create', { name: name.value.trim(), nodes: size.value, protocol: protocol.value, options, ...whereTo.value }, { timeoutMs: CREATE_TIMEOUT_MS })
+  const result = await client.call('sandbox.create', { name: name.value.trim(), nodes: size.value, protocol: protocol.value, options, ...(witnesses.value > 0 && { witnesses: witnesses.value }), ...whereTo.value }, { timeoutMs: CREATE_TIMEOUT_MS })
   busy.value = false
   const isStillHere = router.currentRoute.value.path === from
   if (!result.ok) {
@@ -89,7 +100,7 @@ async function start(): Promise<void> {
 const failedTitle = computed(() => t(isThere.value ? 'hosts.form.failed' : 'welcome.failed'))
 const startText = computed(() => {
   if (busy.value) return t(isThere.value ? 'hosts.form.starting' : 'welcome.local.starting')
-  return t(isThere.value ? 'hosts.form.start' : 'welcome.local.start', { n: size.value }, size.value)
+  return t(isThere.value ? 'hosts.form.start' : 'welcome.local.start', { n: all.value }, all.value)
 })
 </script>
 
@@ -106,24 +117,27 @@ const startText = computed(() => {
             <h2>{{ t(isThere ? 'hosts.form.title' : 'welcome.local.title') }}</h2>
             <p class="text">{{ t(isThere ? 'hosts.form.text' : 'welcome.local.text') }}</p>
           </div>
-          <QuorumDrawing class="drawing" :voters="size" :needed="quorumSizeOf(rule, size)" :label="tolerance" />
+          <QuorumDrawing class="drawing" :voters="size" :witnesses="witnesses" :needed="size - tolerated" :route="chosen.leaderless ? null : chosen.route ?? 'star'" :label="tolerance" />
         </div>
         <Field :label="t('hosts.form.where')">
           <Segmented v-model="place" :label="t('hosts.form.where')" :disabled="busy" :options="[{ value: 'here', text: t('hosts.form.here') }, { value: 'there', text: t('hosts.form.there') }]" />
         </Field>
         <HostFields
-          v-if="isThere" ref="hostFields" v-model="hosts" v-model:config="sshConfig" v-model:port="port" :nodes="size" :tolerated="chosen.mayLie ? Math.floor((size - 1) / 3) : Math.floor((size - 1) / 2)"
+          v-if="isThere" ref="hostFields" v-model="hosts" v-model:config="sshConfig" v-model:port="port" :nodes="all" :tolerated="tolerated"
           :error="hostsMissing ? t('hosts.form.missing') : null" :is-port-wrong="isPortWrong" :under-way="busy || failure !== null" :busy="busy"
         />
         <Field :label="t('welcome.local.protocol')" :hint="t(`welcome.local.protocols.${protocol}`)">
-          <Segmented v-model="protocol" :label="t('welcome.local.protocol')" :options="PROTOCOL_NAMES.map((value) => ({ value, text: PROTOCOLS[value].title }))" />
+          <Segmented v-model="protocol" class="kinds" :label="t('welcome.local.protocol')" :options="PROTOCOL_NAMES.map((value) => ({ value, text: PROTOCOLS[value].title }))" />
         </Field>
         <div class="fields">
-          <Field :label="t('welcome.local.nodes')" :hint="tolerance">
-            <Segmented v-model="size" :label="t('welcome.local.nodes')" :options="chosen.sizes.map((value) => ({ value, text: String(value) }))" />
+          <Field :label="sizeLabel" :hint="tolerance">
+            <Segmented v-model="size" :label="sizeLabel" :options="chosen.sizes.map((value) => ({ value, text: String(value) }))" />
           </Field>
           <Field :label="t('welcome.local.name')" :error="nameError"><TextInput v-model="name" :maxlength="NAME_MAX" /></Field>
         </div>
+        <Field v-if="witnessCounts.length > 1" :label="t('welcome.local.witnesses')" :hint="t('welcome.local.witnessesHint')">
+          <Segmented v-model="witnesses" :label="t('welcome.local.witnesses')" :options="witnessCounts.map((value) => ({ value, text: String(value) }))" />
+        </Field>
         <ProtocolOptions v-model="runWith" :protocol="protocol" :nodes="size" />
         <FailureNotice v-if="failure" ref="notice" severity="critical" :words="failure && tellFailure(failure)" :title="failedTitle" />
         <div class="foot">
@@ -158,6 +172,10 @@ const startText = computed(() => {
 .drawing { margin: -6px 0; }
 h2 { font-size: var(--text-l); }
 .text { color: var(--text-2); }
+.way .kinds { display: flex; flex-wrap: wrap; }
+.kinds > :deep(*) { flex: 1 0 24%; }
+/* The consensus protocols have the first row. */
+.kinds > :deep(:nth-of-type(-n + 3)) { flex-basis: 30%; }
 .fields { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: var(--space-4); align-items: start; }
 .foot { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-3); margin-top: auto; padding-top: var(--space-1); }
 @media (max-width: 760px) { .ways { grid-template-columns: minmax(0, 1fr); } .welcome { align-content: start; } .fields { grid-template-columns: minmax(0, 1fr); } }

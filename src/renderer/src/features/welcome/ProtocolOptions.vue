@@ -1,9 +1,9 @@
 <script setup lang="ts">
-/** What the nodes of a new cluster run with: closed, for the defaults are right for a first look. */
+/** What the nodes of a new cluster run with: closed, for the defaults are right for a first look. Open without a leader: there they decide what the cluster promises. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ProtocolName } from '../../../../core/machine'
-import type { ProtocolOptions } from '../../../../core/protocols'
+import { PROTOCOLS, type ProtocolOptions } from '../../../../core/protocols'
 import OptionFields from '../../composables/sandbox/OptionFields.vue'
 
 const props = defineProps<{ protocol: ProtocolName; nodes: number }>()
@@ -14,7 +14,7 @@ const { t } = useI18n({ useScope: 'global' })
 </script>
 
 <template>
-  <details class="options">
+  <details class="options" :open="PROTOCOLS[protocol].leaderless">
     <summary>{{ t('options.title') }}</summary>
     <OptionFields v-model="chosen" class="parts" :protocol="protocol" :members="members" />
   </details>

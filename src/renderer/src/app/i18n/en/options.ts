@@ -3,12 +3,16 @@ export default {
   options: {
     title: 'Options', heading: 'What the members run with', caption: 'Options of the cluster', machine: 'Pairs, locks, queues and counters behind client sessions',
     columns: { option: 'Option', inForce: 'In force', change: 'How it changes' }, default: 'default', usual: 'default {value}', next: '{value} from the next start', units: { entries: 'entries', bytes: 'KiB' },
-    ways: { index: 'Quorum', lease: 'Lease' }, on: 'On', off: 'Off', nobody: 'Nobody', preferred: '{name}, choice {place}', range: '{from} to {to}',
+    store: 'Pairs, counters and sets that merge without agreement', majority: 'Majority', setsApart: 'R + W is not above {n}: a read may miss a write, so strong and causal requests are refused.',
+    ways: { 'last-write': 'Last write wins', siblings: 'Keep siblings', index: 'Quorum', lease: 'Lease' }, on: 'On', off: 'Off', nobody: 'Nobody', preferred: '{name}, choice {place}', range: '{from} to {to}',
     names: {
+      conflicts: 'Conflicts', read: 'Read quorum (R)', write: 'Write quorum (W)',
       protocol: 'Protocol', machine: 'State machine', reads: 'Reads', forwarding: 'Forwarding', prefer: 'Preferred leaders', tentative: 'Tentative execution', snapshotAfterEntries: 'Snapshot after', inflightBytesMax: 'Unconfirmed entries', snapshotAfterBytes: 'Snapshot also after', trailingEntries: 'Kept after a snapshot',
       electionTimeout: 'Election timeout', timeoutUnit: 'Unit of view-change timeouts', heartbeat: 'Heartbeat', checkpointInterval: 'Checkpoint interval', signedCommands: 'Signed commands',
     },
     hints: {
+      'last-write': 'Of writes that had not seen each other, only the last one is shown.', siblings: 'Writes that had not seen each other are all kept, until somebody merges them.',
+      read: 'How many members a read asks.', write: 'How many members must hold a write before it is acknowledged.',
       index: 'The leader asks a quorum before it answers a linearizable read.',
       lease: 'The leader answers alone while its lease holds. This trusts the members’ clocks to the bound in docs/protocols.',
       forwarding: 'Members that do not lead pass commands and reads on to the one that does.',
@@ -19,7 +23,8 @@ export default {
     },
     changes: { rolling: 'One member at a time.', stopped: 'While the cluster is stopped.', fixed: 'Fixed.' },
     why: {
-      protocol: 'Chosen when the cluster is created: each protocol has a log of its own.', machine: 'The same behind every protocol.',
+      conflicts: 'All members must answer by the same rule.', read: 'Reads meet writes only if all members count alike.', write: 'Earlier writes stay on as many members as they have reached.',
+      protocol: 'Chosen when the cluster is created: each protocol has a log of its own.', machine: 'It follows from the protocol.',
       reads: 'A lease rests on a promise of the voters: all members change together.',
       prefer: 'It delays when members stand for election, no more; after the change leadership is handed to the first choice.',
       tentative: 'Each replica decides for itself; clients count both kinds of answers.', forwarding: 'Members may differ in it for a while.', snapshotAfterEntries: 'Each member takes its own snapshots.',

@@ -145,6 +145,9 @@ export default {
         remove: 'The members agree on it first; then its process ends and its folder is removed. If it leads, another is elected.',
         replace: 'A new process is started and catches up as a learner; then the members put it in the place of this one, in one step. The old process ends and its folder is removed. It may be down already.',
         refill: 'Its own data cannot be trusted. A new process receives everything that a majority of the others agrees on; then the members put it in the place of this one, in one step. It gets a new name, because the damaged member may have forgotten how it voted. The damaged folder is removed.',
+        refillStore: 'Its own data cannot be trusted. It starts again under its own name with an empty log and receives everything from the others. Writes that only it held are lost.',
+        replaceInOrder: 'A new process is started under a new name, catches up and is taken in. Then this member is taken out: its process ends and its folder is removed. It may be down already.',
+        transferFirst: 'The configuration group agrees on a new order, with another member first. Writes pause for a moment.',
         refillSame: 'Its own data cannot be trusted. It starts again under its own name with an empty log and receives everything from the others. It has forgotten what it signed, so it votes again only in a later view: the primary changes two or three times, and writes pause for a moment each time.',
         promote: 'It votes from then on, whether or not it has caught up. Writes may have to wait for it.',
         transfer: 'The present leader brings it up to date and lets it stand for election at once. Writes pause for a moment.',
@@ -156,6 +159,7 @@ export default {
       small: 'After this, losing one voter stops writes.', unanswered: 'A voter does not answer now: {names}. Bring it back first if you can.', stopped: 'Writes have stopped',
       givenUp: '{names} will be given up for good: what only they hold is lost, and they never start again.',
       joinsAs: 'Joins as', kinds: { voter: 'Voter', learner: 'Learner', witness: 'Witness' },
+      joinsInOrder: { voter: 'It receives the data and takes the last place once it has caught up. It also votes on who belongs.', witness: 'It only votes on who belongs, and holds no data.' },
       joins: {
         voter: 'It joins as a learner, which receives the log and does not vote, and becomes a voter by itself once it has caught up.',
         learner: 'It receives the log and does not vote until it is made a voter.',

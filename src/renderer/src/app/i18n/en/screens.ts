@@ -20,7 +20,11 @@ export default {
       title: 'Start a local cluster', text: 'Real processes on this computer: separate data folders, sockets on loopback, a log that is flushed to disk. Kill, pause and partition them safely.',
       nodes: 'Voters', name: 'Name', defaultName: 'Local cluster', start: 'Start a local {n}-node cluster', tolerates: 'Tolerates the loss of {n} | Tolerates the loss of {n}', starting: 'Starting the processes',
       protocol: 'Protocol',
+      members: 'Members with data', witnesses: 'Witnesses', witnessesHint: 'Further members that hold no data and only vote on who belongs.',
+      mayFail: 'Losing one stops writes. | One may fail. | {n} may fail.', mayFailInTurn: 'Losing one stops writes. | One may fail. | {n} may fail, one after the other.',
       protocols: {
+        'primary-backup': 'The primary sends each write to all backups and waits for every one.', chain: 'Writes travel from the head to the tail, which answers reads.',
+        quorum: 'No leader: a write waits for W members, a read asks R.', 'multi-primary': 'Every member takes writes at once, also when cut off. Writes may conflict.',
         raft: 'A leader elected by term orders all writes. Members may crash.', paxos: 'A leader holds a ballot that a majority promised to. Members may crash.',
         pbft: 'Replicas vote on every batch and sign what they say. Members may even lie.',
       },

@@ -5,12 +5,16 @@ export default {
   options: {
     title: '选项', heading: '成员的运行选项', caption: '集群的选项', machine: '键值对、锁、队列与计数器，经由客户端会话',
     columns: { option: '选项', inForce: '当前生效', change: '更改方式' }, default: '默认', usual: '默认为{value}', next: '下次启动后为{value}', units: { entries: '条', bytes: 'KiB' },
-    ways: { index: '法定人数', lease: '租约' }, on: '开启', off: '关闭', nobody: '无', preferred: '{name}，第 {place} 选择', range: '{from} 至 {to}',
+    store: '无需共识即可合并的键值对、计数器与集合', majority: '多数', setsApart: 'R + W 不大于 {n}：读取可能错过写入，因此强一致和因果一致的请求会被拒绝。',
+    ways: { 'last-write': '最后写入胜出', siblings: '保留并存版本', index: '法定人数', lease: '租约' }, on: '开启', off: '关闭', nobody: '无', preferred: '{name}，第 {place} 选择', range: '{from} 至 {to}',
     names: {
+      conflicts: '冲突', read: '读法定人数（R）', write: '写法定人数（W）',
       protocol: '协议', machine: '状态机', reads: '读取', forwarding: '转发', prefer: '优先领导者', tentative: '试探执行', snapshotAfterEntries: '快照间隔', inflightBytesMax: '未确认的条目', snapshotAfterBytes: '快照间隔（按大小）', trailingEntries: '快照之后保留',
       electionTimeout: '选举超时', timeoutUnit: '视图变更超时的单位', heartbeat: '心跳', checkpointInterval: '检查点间隔', signedCommands: '命令签名',
     },
     hints: {
+      'last-write': '互不知情的写入中，只显示最后一个。', siblings: '互不知情的写入全部保留，直到有人合并。',
+      read: '一次读取询问多少个成员。', write: '一次写入须由多少个成员持有才予以确认。',
       index: '领导者在回答线性一致的读取之前先询问法定人数。',
       lease: '租约有效期间由领导者单独回答。这依赖各成员的时钟，其误差界限见 docs/protocols。',
       forwarding: '不领导的成员把命令和读取转交给领导者。',
@@ -21,7 +25,8 @@ export default {
     },
     changes: { rolling: '逐个重启成员。', stopped: '集群停止时。', fixed: '固定。' },
     why: {
-      protocol: '创建集群时选定：每种协议都有自己的日志。', machine: '所有协议都相同。',
+      conflicts: '所有成员必须按同一规则回答。', read: '全体成员按相同数目计算，读取才能遇到写入。', write: '此前的写入仍只在它们已到达的成员上。',
+      protocol: '创建集群时选定：每种协议都有自己的日志。', machine: '由协议决定。',
       reads: '租约建立在投票成员的承诺之上：必须全体一起更改。',
       prefer: '它只推迟各成员参选的时间；更改完成后，领导权会移交给首选成员。',
       tentative: '各副本各自决定，客户端两种答复都计入。', forwarding: '成员之间可以暂时不同。', snapshotAfterEntries: '每个成员各自生成快照。',
