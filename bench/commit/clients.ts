@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import path from 'node:path'
 import type { ClientTask, Measured } from './task'
 
-const VALUE_BYTES = 256
+export const VALUE_BYTES = 256
 const WARM_UP_MS = 1_000
 /** The number at which each was fastest of 1, 4, 8, 16 and 64 (etcd) and of 1 and 4 (Quorate). */
 const CONNECTIONS_MAX = { quorate: 1, etcd: 4 } as const

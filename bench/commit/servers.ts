@@ -1,6 +1,7 @@
 /** The two clusters under comparison: three processes each, on loopback, their data on the same disk. */
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process'
 import path from 'node:path'
+import type { ProtocolName } from '../../src/core/machine'
 import { makeClusterFolders, ProcessCluster } from '../../test/integration/support/agent-process'
 import { freePorts } from '../../test/integration/support/ports'
 import { etcdStatus } from './etcd-client'
@@ -15,12 +16,12 @@ export interface EtcdCluster {
   stop(): Promise<void>
 }
 
-export async function startQuorate(folder: string, profile: boolean): Promise<ProcessCluster> {
-  const ports = await freePorts(MEMBERS)
+export async function startQuorate(folder: string, profile: boolean, protocol: ProtocolName = 'raft', size = MEMBERS): Promise<ProcessCluster> {
+  const ports = await freePorts(size)
   const members = ports.map((port, index) => ({ nodeId: `n${index + 1}`, host: '127.0.0.1', port }))
   await makeClusterFolders(folder, 'bench', members)
   const cluster = new ProcessCluster(path.resolve('out/bench/agent.mjs'), {
-    clusterId: 'bench', folder, members,
+    clusterId: 'bench', folder, members, protocol,
     directoryOf: (nodeId) => path.join(folder, nodeId),
   }, (nodeId) => (profile ? ['--cpu-prof', `--cpu-prof-dir=${path.resolve('out/bench/profiles')}`, `--cpu-prof-name=${nodeId}.cpuprofile`] : []))
   await cluster.startAll()

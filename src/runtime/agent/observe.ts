@@ -96,7 +96,7 @@ export class Observer {
   private extras(): NodeObservation['extras'] {
     const { groups, clients } = this.observed
     const { driver, wal } = groups.main
-    const { proposals, reads, entriesApplied, tentative, snapshots } = driver.statistics()
+    const { proposals, reads, entriesApplied, tentative, snapshots, peers } = driver.statistics()
     const { stateHash, lastTerm, highestTerm } = driver.status()
     const disk = wal.statistics()
     const measured = { fsyncP50Ms: disk.flushP50Ms, fsyncP99Ms: disk.flushP99Ms, recordsPerFsync: disk.recordsPerFlush }
@@ -105,6 +105,7 @@ export class Observer {
       ...(disk.flushes > 0 ? { entriesPerFsync: entriesApplied / disk.flushes } : {}),
       fsyncs: disk.flushes,
       entriesApplied,
+      bytesSent: Object.values(peers).reduce((sum, { bytesSent }) => sum + bytesSent, 0),
       ...(tentative.confirmed + tentative.undone > 0 ? { tentativeConfirmed: tentative.confirmed, tentativeUndone: tentative.undone } : {}),
       ...refusedFrames(groups.all.flatMap((each) => Object.values(each.driver.statistics().peers))),
       ...(groups.unknownFrames > 0 && { 'framesRefused.unknown-group': groups.unknownFrames }),

@@ -1,0 +1,52 @@
+/** PostgreSQL with two standbys that both confirm every commit, written to by pgbench. Clients and standbys use local sockets, as our members do. */
+import { execFileSync } from 'node:child_process'
+import fs from 'node:fs'
+import path from 'node:path'
+import type { Measured } from './task'
+
+const NOBODY = 65_534
+/** Only names the socket files: nobody listens on TCP. */
+const FIRST_PORT = 5_432
+const STEP_TIMEOUT_MS = 120_000
+
+export interface Postgres {
+  run(clients: number, seconds: number): Measured
+  stop(): void
+}
+
+/** Undefined where it is not installed. It refuses to run as root, so `folder` must be open to another user then. */
+export function startPostgres(folder: string, valueBytes: number): Postgres | undefined {
+  const bin = [...fs.globSync('/usr/lib/postgresql/*/bin'), ...(process.env['PATH'] ?? '').split(path.delimiter)].find((each) => fs.existsSync(path.join(each, 'initdb')))
+  if (bin === undefined) return undefined
+  const user = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : undefined
+  fs.mkdirSync(folder, { mode: 0o700 })
+  if (user) fs.chownSync(folder, NOBODY, NOBODY)
+  const env = { PGHOST: folder, PGPORT: String(FIRST_PORT), PGUSER: 'bench', PGDATABASE: 'postgres', LANG: 'C' }
+  const call = (program: string, ...args: string[]): string => execFileSync(path.join(bin, program), args, { ...user, env, cwd: folder, encoding: 'utf8', stdio: 'pipe', timeout: STEP_TIMEOUT_MS })
+  const started: string[] = []
+  const stop = (): void => { for (const name of started) call('pg_ctl', 'stop', '-D', name, '-m', 'immediate') }
+  try {
+    call('initdb', '-D', 'n1', '-U', 'bench', '--no-sync')
+    fs.appendFileSync(path.join(folder, 'n1/postgresql.conf'), `listen_addresses = ''\nunix_socket_directories = '${folder}'\nsynchronous_standby_names = '2 (n2, n3)'\n`)
+    for (const [at, name] of ['n1', 'n2', 'n3'].entries()) {
+      if (at > 0) call('pg_basebackup', '-D', name, '-R', '-c', 'fast')
+      call('pg_ctl', 'start', '-D', name, '-l', `${name}.log`, '-o', `-p ${FIRST_PORT + at} -c cluster_name=${name}`)
+      started.push(name)
+    }
+    call('psql', '-c', 'create table pairs (key int primary key, value text) with (fillfactor = 50)')
+  } catch (error) {
+    stop()
+    throw error
+  }
+  // Each client has keys of its own, so that none waits for the lock of a row.
+  fs.writeFileSync(path.join(folder, 'put.sql'), `\\set key :client_id * 16 + random(0, 15)\ninsert into pairs values (:key, '${'x'.repeat(valueBytes)}') on conflict (key) do update set value = excluded.value;\n`)
+  const run = (clients: number, seconds: number): Measured => {
+    const said = call('pgbench', '-n', '-M', 'prepared', '-f', 'put.sql', '-c', String(clients), '-T', String(seconds), '-l')
+    const [log = ''] = fs.globSync(path.join(folder, 'pgbench_log.*'))
+    const tookMs = Float64Array.from(fs.readFileSync(log, 'utf8').trim().split('\n'), (line) => Number(line.split(' ')[2]) / 1_000).sort()
+    fs.rmSync(log)
+    const percentile = (share: number): number => tookMs[Math.floor(share * tookMs.length)] ?? Number.NaN
+    return { opsPerSecond: Number(/tps = ([\d.]+)/.exec(said)?.[1]), p50Ms: percentile(0.5), p99Ms: percentile(0.99), errors: 0 }
+  }
+  return { run, stop }
+}
