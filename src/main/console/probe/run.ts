@@ -75,7 +75,7 @@ export class Run {
       onFaults: (faults) => this.change({ faults }),
     })
     // What was recorded is judged all the same: a member that does not come back may be the sign of a bug.
-    this.change({ phase: 'settling', trouble: this.state.trouble ?? stays })
+    this.change({ phase: 'settling', ...(!signal.aborted && { elapsedMs: this.state.settings.seconds * 1_000 }), trouble: this.state.trouble ?? stays })
     const { faults, nodes } = target.state()
     const isWhole = faults.length === 0 && nodes.every(({ state }) => state === 'running')
     started.value.post({ kind: 'end-probe', cluster: signal.aborted ? 'given-up' : isWhole ? 'whole' : 'disturbed' })

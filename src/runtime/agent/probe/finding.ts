@@ -4,7 +4,7 @@ import { judgeLevel, timeline, type History, type Operation, type Value } from '
 import { NS_PER_MS, type Recording } from './record'
 
 const VERDICTS = { ok: 'kept', violated: 'broken', inconclusive: 'undecided' } as const
-const LIMITS = { columns: 116, sentenceCharactersMax: 4_000, sampleRequests: 5 } as const
+const LIMITS = { columns: 116, sentenceCharactersMax: 4_000, sampleRequests: 3 } as const
 
 function valuesIn(value: Value | undefined): readonly string[] {
   if (typeof value === 'string') return [value]
@@ -19,11 +19,11 @@ function withWrites(part: readonly Operation[], { operations }: History): readon
   return operations.filter((each) => indexes.has(each.index) || (each.f === 'put' && valuesOf(each).some((value) => values.has(value))))
 }
 
-/** A write from the middle of the history, and what followed it on its key. */
+/** A write from the middle of the history, and the next reads of its key. */
 function sampleOf({ operations }: History): readonly Operation[] {
   const writes = operations.filter(({ f, outcome }) => f === 'put' && outcome === 'ok')
   const first = writes[writes.length >> 1]
-  return first ? [first, ...operations.filter(({ key, outcome, invoked }) => key === first.key && outcome === 'ok' && invoked > first.completed).slice(0, LIMITS.sampleRequests - 1)] : []
+  return first ? [first, ...operations.filter(({ f, key, outcome, invoked }) => f === 'get' && key === first.key && outcome === 'ok' && invoked > first.completed).slice(0, LIMITS.sampleRequests - 1)] : []
 }
 
 /** `silent`: members that answered no read although every fault was undone. */
@@ -38,7 +38,7 @@ export function findingOf(recording: Recording, { prefix, settings: { consistenc
     client: Number(each.process), f: each.f === 'put' ? 'put' : 'get', key: shortKey(each), values: valuesOf(each).slice(0, PROBE_LIMITS.shownMax), outcome: each.outcome,
     by: recording.by(each), fromMs: (each.invokedAt ?? 0) / NS_PER_MS, untilMs: (each.completedAt ?? 0) / NS_PER_MS, isWrong: each === wrong,
   })
-  const sample = sampleOf(history)
+  const sample = withWrites(sampleOf(history), history).slice(-PROBE_LIMITS.shownMax)
   const finding: ProbeFinding = {
     verdict: VERDICTS[verdict], check, sentence: sentence?.slice(0, LIMITS.sentenceCharactersMax) ?? null, smallest: shown.map(requestOf), sample: [], weaker: [],
     drawing: timeline(shown, wrong, LIMITS.columns).slice(-PROBE_LIMITS.shownMax),

@@ -2,7 +2,7 @@
 /** The settings of a probe, and its one button. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { Play, Square } from 'lucide-vue-next'
+import { Play, X } from 'lucide-vue-next'
 import { PROBE_FAULTS } from '../../../../../contract/probe'
 import { LEVELS } from '../../../../../core/machine'
 import { Button, ConfirmDialog, Select } from '../../../ui'
@@ -34,7 +34,7 @@ function press(isConfirmed: boolean): void {
   <label>{{ t('probe.for') }}<Select :model-value="probe.settings.seconds" :options="seconds" :disabled="probe.isRunning" @update:model-value="probe.choose({ seconds: $event })" /></label>
   <label>{{ t('probe.faults') }}<Select :model-value="probe.settings.faults.join()" :options="faults" :disabled="probe.isRunning" @update:model-value="probe.choose({ faults: kindsIn($event) })" /></label>
   <Button class="go" :variant="probe.isRunning ? 'default' : 'primary'" :disabled="disabled && !probe.isRunning" :busy="probe.isRunning && probe.run?.isCancelled === true" @press="press(false)">
-    <template #icon><component :is="probe.isRunning ? Square : Play" :size="13" aria-hidden="true" /></template>{{ t(probe.isRunning ? 'probe.cancel' : probe.run ? 'probe.again' : 'probe.start') }}
+    <template #icon><component :is="probe.isRunning ? X : Play" :size="13" aria-hidden="true" /></template>{{ t(probe.isRunning ? 'probe.cancel' : probe.run ? 'probe.again' : 'probe.start') }}
   </Button>
   <ConfirmDialog v-model:open="isAsking" :title="t('probe.ask.title')" :description="t('probe.ask.text', { hosts: probe.hosts.join(', ') })" :confirm="t('probe.start')" @confirm="press(true)" />
 </template>

@@ -38,10 +38,10 @@ const wrong = computed(() => props.run?.finding?.smallest.find(({ isWrong }) => 
 </template>
 
 <style scoped>
-.course { display: grid; grid-template: 22px 72px 20px / 104px minmax(0, 1fr); align-items: center; padding-right: var(--space-4); color: var(--text-2); font-size: var(--text-s); }
+.course { display: grid; grid-template: 22px clamp(52px, 8vh, 96px) 20px / 104px minmax(0, 1fr); align-items: center; padding-right: var(--space-4); color: var(--text-2); font-size: var(--text-s); }
 small { display: block; }
 .plot { position: relative; grid-row: span 2; height: 100%; border-bottom: 1px solid var(--line-strong); }
-svg { position: absolute; bottom: 0; width: 100%; height: 68px; }
+svg { position: absolute; bottom: 0; width: 100%; height: calc(100% - 26px); }
 .area { fill: var(--text-2); opacity: 0.12; }
 .line { fill: none; stroke: var(--text-2); stroke-width: 1.3; vector-effect: non-scaling-stroke; }
 li { position: absolute; inset-block: 0; border-radius: var(--radius-s) var(--radius-s) 0 0; background: color-mix(in srgb, var(--text-2) 10%, transparent); }

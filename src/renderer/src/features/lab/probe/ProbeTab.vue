@@ -52,11 +52,11 @@ const command = computed(() => (done.value?.finding && done.value.files.history 
         <Progress v-if="run" class="progress" :label="status" :value="run.phase === 'running' ? run.elapsedMs : null" :max="settings.seconds * 1_000" />
       </EmptyState>
     </Panel>
-    <div class="side">
+    <div class="side" tabindex="0">
       <Panel :heading="t('probe.each')" flush>
         <ul>
           <li v-for="{ level, verdict, word } of promises" :key="level">
-            <b>{{ t(`probe.levels.${level}`) }}</b><span class="word" :class="verdict"><VerdictMark :verdict="verdict" />{{ word }}</span><small>{{ t(`probe.means.${level}`) }}</small>
+            <b>{{ t(`probe.levels.${level}`) }}</b><span class="word" :class="verdict"><VerdictMark v-if="verdict" :verdict="verdict" />{{ word }}</span><small>{{ t(`probe.means.${level}`) }}</small>
           </li>
         </ul>
       </Panel>
@@ -73,7 +73,7 @@ const command = computed(() => (done.value?.finding && done.value.files.history 
 .above { grid-column: 1 / -1; }
 .waiting { height: 100%; }
 .progress { width: 280px; }
-.side { display: grid; grid-template-rows: 1fr; gap: var(--space-3); }
+.side { display: grid; grid-template-rows: 1fr; gap: var(--space-3); contain: size; overflow: auto; }
 ul { display: grid; height: 100%; }
 li { display: grid; grid-template-columns: 1fr auto; align-content: center; padding: var(--space-1) var(--space-3); }
 li + li { border-top: 1px solid var(--line); }
@@ -83,5 +83,5 @@ b, .word { font-weight: var(--weight-medium); }
 .word.kept { color: var(--state-ok); }
 .word.broken { color: var(--state-lost); }
 code { display: block; margin-top: var(--space-1); padding: var(--space-2); border: 1px solid var(--line); border-radius: var(--radius-m); background: var(--surface-1); font-size: var(--text-s); overflow-wrap: anywhere; }
-@media (max-width: 700px) { .probe { grid-template: none / minmax(0, 1fr); } }
+@media (max-width: 700px) { .probe { grid-template: none / minmax(0, 1fr); } .side { contain: none; } }
 </style>

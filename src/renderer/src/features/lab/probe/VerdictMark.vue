@@ -1,12 +1,12 @@
 <script setup lang="ts">
-/** The shape of a verdict; null: there is none. Its word stands beside it. */
+/** The shape of a verdict. Its word stands beside it. */
 import type { ProbeVerdict } from '../../../../../contract/probe'
 import { StateMark } from '../../../ui'
 
-defineProps<{ verdict: ProbeVerdict | null }>()
+defineProps<{ verdict: ProbeVerdict }>()
 const SHAPES = { kept: 'quorate', broken: 'no-quorum', undecided: 'unknown' } as const
 </script>
 
 <template>
-  <StateMark :state="verdict ? SHAPES[verdict] : 'stopped'" bare aria-hidden="true" />
+  <StateMark :state="SHAPES[verdict]" bare aria-hidden="true" />
 </template>

@@ -1,7 +1,7 @@
 /** Lays out the smallest failing part: a lane for each client, requests in the order of their beginnings and ends. Distances tell order, not time. */
 import type { ProbeRequest } from '../../../../../contract/probe'
 
-export const SIZES = { marginPx: 84, lanePx: 84, boxPx: 30, gapPx: 26, characterPx: 7.4, widthPxMin: 720 } as const
+export const SIZES = { marginPx: 84, lanePx: 84, boxPx: 30, gapPx: 26, characterPx: 7.4, widthPxMin: 660 } as const
 
 export interface Box {
   readonly request: ProbeRequest
@@ -17,7 +17,9 @@ const hasRead = (read: ProbeRequest, write: ProbeRequest): boolean => read.f ===
 /** From the end of a write to the beginning of a read of its value. Within a lane it arches over what lies between. */
 function arrow(write: Box, read: Box): string {
   const [leaves, enters] = [Math.sign(read.y - write.y) || -1, Math.sign(write.y - read.y) || -1]
-  const [x0, y0, x1, y1] = [write.right - 8, write.y + leaves * SIZES.boxPx / 2, read.left + 8, read.y + enters * SIZES.boxPx / 2]
+  // Where the two overlap, it still points forward in time.
+  const x0 = read.left < write.right ? write.left + 8 : write.right - 8
+  const [y0, x1, y1] = [write.y + leaves * SIZES.boxPx / 2, Math.min(read.right, Math.max(read.left, x0) + 8), read.y + enters * SIZES.boxPx / 2]
   return `M${x0},${y0} C${x0},${y0 + leaves * 34} ${x1},${y1 + enters * 34} ${x1},${y1}`
 }
 
