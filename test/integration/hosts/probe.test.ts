@@ -25,7 +25,9 @@ it.runIf(process.env['PROBE_SECONDS'] !== undefined && mayHaveHosts())('faults n
   client.close()
   // Observing starts no member.
   await until('all members to answer', PATIENCE_MS, async () => (await command('observe', 'west').ended).code === 0)
-  expect((await command('data', 'list').ended).stdout).not.toContain('quorate-probe')
+  const left = await command('data', 'scan').ended
+  expect(left.code).toBe(0)
+  expect(left.stdout).not.toContain('quorate-probe')
 
   for (const faults of [['--yes'], ['--faults', 'none']]) {
     expect(probed(await command('probe', 'west', '--seconds', '4', '--rate', '100', '--json', ...faults).ended)).toMatchObject({ code: 0, keys: { left: 0 } })

@@ -1,5 +1,6 @@
 /** One client of a probe: a session that moves between the members, with one request under way at a time. */
 import { randomInt } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { ProbePlan } from '../../../contract/probe'
 import { SessionPositions } from '../../../core/machine'
 import type { Reply, SingleOperation } from '../../../core/statemachine'
@@ -10,6 +11,10 @@ import type { Recording } from './record'
 const WRITE_PATIENCE = 3
 /** No value of a probe is longer. */
 const VALUE_BYTES_MAX = 64
+/** How often a write is offered to a member that does not lead. */
+const OFFER_EVERY_MS = 10
+
+type Ending = 'ok' | 'fail' | 'info'
 
 const textOf = (value: Uint8Array): string => Buffer.from(value.subarray(0, VALUE_BYTES_MAX)).toString()
 
@@ -60,12 +65,30 @@ export class ProbeClient {
   }
 
   /** Writes a value that no other request writes. Among siblings it replaces those that this client read last. */
-  async put(key: string): Promise<void> {
+  async put(key: string, send = (operation: SingleOperation) => this.change(operation, this.drawMember())): Promise<void> {
     const text = `${this.number}-${++this.writes}`
     const [value, { values, context } = { values: [], context: null }] = [Buffer.from(text), this.seen.get(key)]
     const recorded = this.plan.keepsSiblings ? { value: text, replaces: values } : text
     const complete = this.recording.invoke(this.number, 'put', key, recorded)
-    complete(await this.change(context === null ? { kind: 'put', key, value } : { kind: 'replace', key, value, context }, this.drawMember()), recorded, this.by)
+    complete(await send(context === null ? { kind: 'put', key, value } : { kind: 'replace', key, value, context }), recorded, this.by)
+  }
+
+  /**
+   * Looks for a leader that answers after it was replaced. That lasts moments, during which ordinary writers still wait for it. So this write is
+   * offered to the other members for a while, and then read at the leader of before.
+   */
+  async challenge(key: string, leader: string): Promise<void> {
+    const others = this.plan.holders.filter((each) => each !== leader)
+    const untilMs = this.cluster.nowMs() + this.plan.patienceMs
+    await this.put(key, async (operation) => {
+      for (let turn = 0; this.cluster.nowMs() < untilMs; turn++) {
+        const ending = await this.changeAt(others[turn % others.length], operation)
+        if (ending !== 'fail') return ending
+        await sleep(OFFER_EVERY_MS)
+      }
+      return this.changeAt(undefined, operation)
+    })
+    await this.get(key, leader)
   }
 
   /** Not part of the history. Returns true once the key is gone. */
@@ -74,8 +97,11 @@ export class ProbeClient {
   }
 
   /** `wanted` counts only where every member takes writes. */
-  private async change(operation: SingleOperation, wanted: string | undefined): Promise<'ok' | 'fail' | 'info'> {
-    const member = this.cluster.isLeaderless === true ? wanted : undefined
+  private change(operation: SingleOperation, wanted: string | undefined): Promise<Ending> {
+    return this.changeAt(this.cluster.isLeaderless === true ? wanted : undefined, operation)
+  }
+
+  private async changeAt(member: string | undefined, operation: SingleOperation): Promise<Ending> {
     const outcome = await operateOnce(this.at(member), operation, this.cluster.nowMs() + this.plan.patienceMs * (member === undefined ? WRITE_PATIENCE : 1))
     if (outcome.kind === 'answered') return outcome.reply.kind === 'done' || outcome.reply.kind === 'not-found' ? 'ok' : 'fail'
     this.avoid(member)

@@ -43,8 +43,12 @@ export function findingOf(recording: Recording, { prefix, settings: { consistenc
     verdict: VERDICTS[verdict], check, sentence: sentence?.slice(0, LIMITS.sentenceCharactersMax) ?? null, smallest: shown.map(requestOf), sample: [], weaker: [],
     drawing: timeline(shown, wrong, LIMITS.columns).slice(-PROBE_LIMITS.shownMax),
   }
-  const doubt = sample.length === 0 ? 'No write was completed.' : silent.length > 0 ? `${silent.join(', ')} answered no read after the faults were undone.` : null
-  if (verdict !== 'violated' && doubt !== null) return { finding: { ...finding, verdict: 'undecided', sentence: doubt }, smallest }
+  const doubt = [
+    sample.length === 0 && 'No write was completed.',
+    silent.length > 0 && `${silent.join(', ')} answered no read after the faults were undone.`,
+    verdict === 'inconclusive' && recording.isOpen && consistency !== 'strong' && 'Other faults keep the members from converging. Undo them, and probe again.',
+  ].find((each) => each !== false)
+  if (verdict !== 'violated' && doubt !== undefined) return { finding: { ...finding, verdict: 'undecided', sentence: doubt }, smallest }
   const weaker = levelsBelow(consistency).map((level) => ({ level, verdict: VERDICTS[judgeLevel(history, level).verdict] }))
   return { finding: { ...finding, weaker, sample: verdict === 'ok' ? sample.map(requestOf) : [] }, smallest }
 }

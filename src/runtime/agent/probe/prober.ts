@@ -84,11 +84,12 @@ export class Prober {
   }
 
   private async load(client: ProbeClient): Promise<void> {
-    const { prefix, settings: { seconds, clients, ratePerSecond } } = this.plan
+    const { prefix, settings: { consistency, seconds, clients, ratePerSecond } } = this.plan
     const everyMs = 1_000 * clients / Math.min(ratePerSecond, PROBE_LIMITS.requestsMax / seconds)
     const keyEveryMs = Math.max(LIMITS.keyEveryMs, seconds * 1_000 / LIMITS.keysMax)
     // Some clients seldom write: they go on reading while the others wait for a leader.
     const writeShare = client.number % 4 === 3 ? 0.05 : 0.45
+    const challenges = consistency === 'strong' && client.number % 4 === 2
     for (let dueMs = everyMs * client.number / clients; this.isLoading;) {
       const nowMs = this.elapsedMs()
       if (nowMs < dueMs) {
@@ -97,8 +98,10 @@ export class Prober {
       }
       const key = `${prefix}k${Math.floor(nowMs / keyEveryMs) + randomInt(LIMITS.keysAtOnce)}`
       const writes = dueMs === 0 || Math.random() < writeShare
-      await (writes ? client.put(key) : client.get(key))
-      dueMs = this.elapsedMs() < seconds * 1_000 ? Math.max(dueMs + everyMs, nowMs) : Infinity
+      const leader = challenges ? this.cluster.leader() : null
+      if (leader === null) await (writes ? client.put(key) : client.get(key))
+      else await client.challenge(key, leader)
+      dueMs = this.elapsedMs() < seconds * 1_000 ? Math.max(dueMs + everyMs * (leader === null ? 1 : 2), nowMs) : Infinity
     }
   }
 

@@ -8,6 +8,8 @@ export const NS_PER_MS = 1e6
 
 export class Recording {
   readonly counts: ProbeCounts = { ok: 0, failed: 0, unknown: 0 }
+  /** True once the last reads of a key could not be taken as final. */
+  isOpen = false
   private readonly recorder = new HistoryRecorder()
   private readonly events: { readonly index: number; readonly line: string }[] = []
   private readonly sources: (readonly string[])[] = []
@@ -39,6 +41,7 @@ export class Recording {
     const value = keepsSiblings ? { value: 'removed', replaces: [] } : 'removed'
     this.invoke(process, 'put', key, value)('info', value, [])
     this.counts.unknown--
+    this.isOpen = true
   }
 
   history(): History {
