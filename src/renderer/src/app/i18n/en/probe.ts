@@ -76,7 +76,7 @@ export default {
     allFit: 'All {n} answers fit the promise.',
     wasTold: '{by} told client {n} that {key} holds {value}.',
     noFit: 'These answers do not fit together.',
-    promised: 'That breaks the promise: “{what}”',
+    promised: 'After the other answers, that breaks the promise: “{what}”',
     why: {
       cancelled: 'The probe was cancelled.',
       early: 'The probe ended early.',

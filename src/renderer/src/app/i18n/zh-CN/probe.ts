@@ -79,7 +79,7 @@ export default {
     allFit: '全部 {n} 个应答都符合承诺。',
     wasTold: '{by} 告诉客户端 {n}：{key} 的值为 {value}。',
     noFit: '这些应答相互矛盾。',
-    promised: '这违反了承诺：“{what}”',
+    promised: '结合其他应答，这违反了承诺：“{what}”',
     why: {
       cancelled: '探测已取消。',
       early: '探测提前结束。',
