@@ -12,7 +12,7 @@ import { say } from './setup/say.mjs'
 const results = (name) => inRoot('test-results', name)
 const seconds = (sinceMs) => `${((Date.now() - sinceMs) / 1000).toFixed(0)} s`
 /** Seeds beside those of the tests, about 25 s of one core for each protocol: always the same, so that a failure is one of the change at hand. */
-const CAMPAIGN = { firstSeed: 1_000_000, seeds: { raft: 250, paxos: 150, pbft: 50, 'primary-backup': 200, chain: 200, quorum: 200 } }
+const CAMPAIGN = { firstSeed: 1_000_000, seeds: { raft: 250, paxos: 150, pbft: 50, 'primary-backup': 200, chain: 200, quorum: 200, 'multi-primary': 200 } }
 
 /** Real clusters get the processor first, then unit tests, some of which have deadlines, then what only computes. */
 const NICE = { unit: 10, computing: 19 }

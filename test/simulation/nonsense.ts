@@ -11,6 +11,7 @@ import { Group } from '../../src/core/pbft/group'
 import * as pbftForms from '../../src/core/pbft/snapshot-meta'
 import * as raft from '../../src/core/raft'
 import * as ordered from '../../src/core/replication/ordered'
+import * as multi from '../../src/core/replication/multi-primary'
 import * as quorum from '../../src/core/replication/quorum/messages'
 
 /** Frames that lies are made of. */
@@ -44,6 +45,10 @@ function wordsOf(protocol: ProtocolName, liar: string, members: readonly string[
         { decode: paxosForms.decodeConfiguration, encode: paxosForms.encodeConfiguration },
         { decode: paxosForms.decodeSnapshotMeta, encode: paxosForms.encodeSnapshotMeta },
       ],
+    }
+    case 'multi-primary': return {
+      decode: multi.decodeMessage, inner: [],
+      encode: (message: multi.Message) => multi.encodeMessage(message.kind === 'updates' ? { ...message, updates: message.updates.map(({ update }) => multi.encoded(update)) } : message),
     }
     case 'quorum': return { decode: quorum.decodeMessage, encode: ({ life, message }: { life: number; message: quorum.Message }) => quorum.encodeMessage(life, message), inner: [] }
     case 'primary-backup':

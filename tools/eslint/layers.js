@@ -19,7 +19,7 @@ export const LAYERS = [
   row('src/core/statemachine', ['src/core/base', 'src/core/clock']),
   // The state of keys is what both stores share.
   row('src/core/replication/*', [...WORDS, 'src/core/clock', 'src/core/machine', 'src/core/quorum', 'src/core/replication/keys', 'src/core/statemachine']),
-  row('src/core/protocols', ['src/core/base', 'src/core/machine', ...['raft', 'paxos', 'pbft', 'replication/ordered', 'replication/quorum'].map((name) => `src/core/${name}/description`)]),
+  row('src/core/protocols', ['src/core/base', 'src/core/machine', ...['raft', 'paxos', 'pbft', 'replication/ordered', 'replication/quorum', 'replication/multi-primary'].map((name) => `src/core/${name}/description`)]),
   row('src/contract', [...WORDS, 'src/core/host', 'src/core/machine', 'src/core/observe', 'src/core/protocols'], false, ['valibot']),
   // Both ends of the contract, for every transport.
   row('src/wire', ['src/contract', 'src/core/base'], false, ['valibot']),

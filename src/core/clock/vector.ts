@@ -13,7 +13,7 @@ export type Vector = ReadonlyMap<string, number>
 
 export const EMPTY_VECTOR: Vector = new Map()
 /** How many writers a vector may name. */
-const WRITERS_MAX = 1024
+export const WRITERS_MAX = 1024
 /** Writers are shown to people and typed into shells. */
 const WRITER = /^[\w.-]{1,64}(\+\w{1,16})?$/
 

@@ -14,7 +14,7 @@ import type { FrameRefusal } from './refusals'
 import type { ReceivedSnapshot, SnapshotHead, SnapshotSource } from './snapshot'
 import type { StoreAnswer, StoreRequest, StoreState } from './store-requests'
 
-export type ProtocolName = 'raft' | 'paxos' | 'pbft' | 'primary-backup' | 'chain' | 'quorum'
+export type ProtocolName = 'raft' | 'paxos' | 'pbft' | 'primary-backup' | 'chain' | 'quorum' | 'multi-primary'
 
 export interface Timing {
   /** Wall time of one tick in milliseconds; only used to express silence and lag in `describe()`, and leases. */

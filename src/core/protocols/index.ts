@@ -5,9 +5,12 @@ import { PAXOS } from '../paxos/description'
 import { PBFT } from '../pbft/description'
 import { RAFT } from '../raft/description'
 import { CHAIN, PRIMARY_BACKUP } from '../replication/ordered/description'
+import { MULTI_PRIMARY } from '../replication/multi-primary/description'
 import { QUORUM } from '../replication/quorum/description'
 
-export const PROTOCOLS: Readonly<Record<ProtocolName, ProtocolDescription>> = { raft: RAFT, paxos: PAXOS, pbft: PBFT, 'primary-backup': PRIMARY_BACKUP, chain: CHAIN, quorum: QUORUM }
+export const PROTOCOLS: Readonly<Record<ProtocolName, ProtocolDescription>> = {
+  raft: RAFT, paxos: PAXOS, pbft: PBFT, 'primary-backup': PRIMARY_BACKUP, chain: CHAIN, quorum: QUORUM, 'multi-primary': MULTI_PRIMARY,
+}
 export const PROTOCOL_NAMES = Object.keys(PROTOCOLS) as readonly ProtocolName[]
 
 const ALL = { ...RAFT.options, ...PAXOS.options, ...PBFT.options, ...QUORUM.options }

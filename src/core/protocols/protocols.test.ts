@@ -5,7 +5,7 @@ import { changedOptions, optionChanges, optionNames, OPTIONS, optionsOf, PROTOCO
 describe('the description of every protocol', () => {
   it.each(PROTOCOL_NAMES)('of %s describes each option as the other protocols do, with a default of its own kind', (protocol) => {
     for (const name of optionNames(protocol)) {
-      expect(PROTOCOLS[protocol].options[name]).toBe(OPTIONS[name])
+      expect({ ...PROTOCOLS[protocol].options[name], default: null }).toEqual({ ...OPTIONS[name], default: null })
       const option = OPTIONS[name]
       if (option.kind === 'choice') expect(option.choices).toContain(option.default)
       if (option.kind === 'number') expect(option.default).toSatisfy((value: number) => value >= option.min && value <= option.max)

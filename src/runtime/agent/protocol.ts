@@ -7,6 +7,7 @@ import { liarProtocol, type LiarMachine, type PbftOptions } from '../../core/pbf
 import type { ProtocolOptions } from '../../core/protocols'
 import { raftOptionsOf, raftProtocol } from '../../core/raft'
 import { orderedProtocol } from '../../core/replication/ordered'
+import { multiPrimaryOptionsOf, multiPrimaryProtocol } from '../../core/replication/multi-primary'
 import { quorumOptionsOf, quorumProtocol } from '../../core/replication/quorum'
 import type { Behaviour, MemberAddress, NodeStart, SigningKeys } from '../../contract/agent'
 import { DRIVER_LIMITS, type DriverLimits } from '../driver'
@@ -41,6 +42,7 @@ export function limitsOf(options: ProtocolOptions): Partial<DriverLimits> {
 /** The machine of each protocol, as a node starts it. */
 const MACHINES: Readonly<Record<ProtocolName, (start: NodeStart) => Result<ChosenProtocol, 'bad-start'>>> = {
   raft: raftOf, paxos: paxosOf, pbft: pbftOf, quorum: quorumOf,
+  'multi-primary': ({ options, isRefill }) => ok({ protocol: multiPrimaryProtocol({ ...multiPrimaryOptionsOf(options), isRefill }), behave: honest }),
   'primary-backup': () => ok({ protocol: orderedProtocol('primary-backup'), behave: honest }), chain: () => ok({ protocol: orderedProtocol('chain'), behave: honest }),
 }
 

@@ -1,6 +1,7 @@
 /** The protocols that can be simulated. */
 import type { ProtocolName } from '../../core/machine'
 import type { Adapter } from './adapter'
+import { multiPrimaryAdapter } from './multi-primary'
 import { orderedAdapter } from './ordered'
 import { paxosAdapter } from './paxos'
 import { pbftAdapter } from './pbft'
@@ -12,6 +13,7 @@ export type { AdaptedProtocol, Adapter, ReplyCount } from './adapter'
 
 const ADAPTERS: Readonly<Record<ProtocolName, Adapter>> = {
   raft: raftAdapter, paxos: paxosAdapter, pbft: pbftAdapter, 'primary-backup': orderedAdapter('primary-backup'), chain: orderedAdapter('chain'), quorum: quorumAdapter,
+  'multi-primary': multiPrimaryAdapter,
 }
 
 export const PROTOCOLS = Object.keys(ADAPTERS) as readonly ProtocolName[]

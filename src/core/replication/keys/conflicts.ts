@@ -1,6 +1,7 @@
 /** The conflicts that one member has seen: all that are open, and the latest that were settled. They are no part of the replicated state. */
 import { ByteWriter, type ByteReader } from '../../base'
 import { covers } from '../../clock'
+import { CONFLICTS_TOLD, type ConflictBrief, type StoreObservation } from '../../observation'
 import { LIST_BYTES_MAX, readConflict, writeConflict, type Conflict, type Excerpt, type Reply, type Version } from '../../statemachine'
 import { lastWrite, shown, type ConflictPolicy, type KeyState } from './key-state'
 
@@ -53,6 +54,15 @@ export class Conflicts {
     const settled = [...this.settled.values()].filter(({ key }) => key.startsWith(prefix)).reverse()
     const waiting = fitting(open, limit, ([key, { sinceMs, versions }]) => ({ key, outcome: 'open', sinceMs, versions: versions.map(excerptOf), winner: null }))
     return { kind: 'conflicts', conflicts: [...waiting, ...fitting(settled, limit, (conflict) => conflict)], open: open.length, settled: settled.length }
+  }
+
+  describe(): StoreObservation['conflicts'] {
+    const keys: ConflictBrief[] = []
+    for (const [key, { versions }] of this.open) {
+      if (keys.length === CONFLICTS_TOLD.countMax) break
+      keys.push({ key: key.slice(0, CONFLICTS_TOLD.keyCharactersMax), versions: versions.length, sinceAtMs: versions.reduce((newest, { atMs }) => Math.max(newest, atMs), 0) })
+    }
+    return { open: this.open.size, settled: this.settled.size, keys }
   }
 
   save(out: ByteWriter): void {

@@ -7,3 +7,4 @@ export {
 export { Keys } from './keys'
 export { CONFLICTS_OPTION } from './option'
 export { Requests, type Write } from './requests'
+export { KeyStore, warnOfClock, warnOfStranger } from './store'

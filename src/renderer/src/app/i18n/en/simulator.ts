@@ -141,6 +141,8 @@ export default {
       'Nothing Lost': 'An acknowledged write must stay, until a writer who has seen it replaces it.',
       'Forgotten Only When Held by All': 'A deletion may be forgotten only when every member holds it.',
       'No Gaps': 'A member may claim only writes that it holds.',
+      'Causal Order': 'A member must apply an update only after all that its writer had applied.',
+      'Kept for All': 'An update must be kept until every member has it, while there is room.',
       'Seen Loses': 'A write must win over every write that it has seen.',
       'One Life for Each Disk': 'A member whose disk is whole must never need to be filled again.',
       'Every Change Once': 'A counter must count each change exactly once.',

@@ -141,6 +141,8 @@ export default {
       'Nothing Lost': '已确认的写入必须保留，直到见过它的写入者将其替换。',
       'Forgotten Only When Held by All': '只有当每个成员都持有某次删除时，才可以遗忘它。',
       'No Gaps': '成员只能声称持有它确实持有的写入。',
+      'Causal Order': '成员必须先应用写入者已应用的全部更新，才能应用该更新。',
+      'Kept for All': '只要还有空间，更新就必须保留到每个成员都拥有它为止。',
       'Seen Loses': '一次写入必须胜过它见过的每一次写入。',
       'One Life for Each Disk': '磁盘完好的成员不应需要重新填充。',
       'Every Change Once': '计数器必须对每次变更恰好计数一次。',

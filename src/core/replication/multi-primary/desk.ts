@@ -1,0 +1,89 @@
+/** The requests of clients. Each is answered from this member's own state, once that covers the position of its session. */
+import { coversAll, EMPTY_VECTOR, HybridClock, missing, numberOf, vectorOf, type Vector } from '../../clock'
+import { POSITION_STAMP, type StoreOutcome, type StoreRequest } from '../../machine'
+import { BARE, encodeReply } from '../../statemachine'
+import { changeOf, nameChanged, replyTo, Requests, type Write } from '../keys'
+import type { Member } from './member'
+
+/** What a writer in a position weighs in memory. */
+const WRITER_BYTES = 64
+
+interface Waiting {
+  readonly token: number
+  readonly untilTick: number
+  readonly bytes: number
+  /** Returns null if the request has to wait on. */
+  readonly attempt: () => StoreOutcome | null
+}
+
+export class Desk {
+  readonly #member: Member
+  #waiting: Waiting[] = []
+  #bytes = 0
+
+  constructor(member: Member) {
+    this.#member = member
+  }
+
+  request({ token, kind, bytes, level, after: position }: StoreRequest): void {
+    const member = this.#member
+    const { out, replica, config: { limits, timing } } = member
+    const asked = kind === 'query' ? Requests.ofQuery(bytes) : Requests.ofCommand(bytes)
+    if (asked.kind === 'reply') return out.answer(token, this.#answered(asked.reply))
+    if (level === 'strong') return out.answer(token, { kind: 'level-refused' })
+    const after = new Map(position)
+    after.delete(POSITION_STAMP)
+    const attempt = (): StoreOutcome | null => {
+      if (!member.isServing || !coversAll(replica.applied, after)) return null
+      return asked.kind === 'write' ? this.#write(asked, numberOf(position, POSITION_STAMP)) : this.#answered(encodeReply(replica.keys.answer(asked.query)), replica.applied, this.#ageMs())
+    }
+    const outcome = attempt()
+    if (outcome) return out.answer(token, outcome)
+    if (this.#waiting.length >= limits.readsWaitingMax || this.#bytes >= limits.uncommittedBytesMax) return out.answer(token, { kind: 'busy' })
+    const waiting = { token, attempt, untilTick: member.ticks + timing.electionTicks, bytes: bytes.length + after.size * WRITER_BYTES }
+    this.#waiting.push(waiting)
+    this.#bytes += waiting.bytes
+  }
+
+  /** Answers the waiting requests that can be answered now, or have waited too long. */
+  review(): void {
+    if (this.#waiting.length === 0) return
+    this.#waiting = this.#waiting.filter(({ token, attempt, untilTick, bytes }) => {
+      const outcome = attempt()
+      if (outcome === null && this.#member.ticks < untilTick) return true
+      this.#member.out.answer(token, outcome ?? { kind: 'not-yet' })
+      this.#bytes -= bytes
+      return false
+    })
+  }
+
+  #write({ operation, by }: Write, seenStamp: number): StoreOutcome | null {
+    const member = this.#member
+    if (!member.prepareToWrite()) return null
+    const { keys, applied, writer, clock } = member.replica
+    const name = nameChanged(operation)
+    const before = keys.get(name)
+    const change = changeOf(before, operation, writer, keys.rules)
+    if (typeof change === 'string') return this.#answered(BARE[change])
+    // The versions that a write replaces are among its causes.
+    if (change.kind === 'write' && change.seen && !coversAll(applied, change.seen)) return null
+    if (HybridClock.isPossible(seenStamp, missing(EMPTY_VECTOR, applied))) clock.see(seenStamp)
+    return this.#answered(encodeReply(replyTo(before, change, keys.rules)), vectorOf([member.write(name, change, by)]))
+  }
+
+  #answered(reply: Uint8Array, vector: Vector = EMPTY_VECTOR, ageMs: number | null = null): StoreOutcome {
+    return { kind: 'answered', reply, vector: new Map(vector).set(POSITION_STAMP, this.#member.replica.clock.last), ageMs }
+  }
+
+  /** Each peer had no more than this member has now, at some time after it heard this member's clock. So no two clocks are compared. */
+  #ageMs(): number | null {
+    const { peers, run, config } = this.#member
+    const nowMs = config.wallMs()
+    let ageMs = 0
+    for (const { reached } of peers.values()) {
+      if (reached?.yourRun !== run || reached.yourWallMs > nowMs) return null
+      ageMs = Math.max(ageMs, nowMs - reached.yourWallMs)
+    }
+    return ageMs
+  }
+}
