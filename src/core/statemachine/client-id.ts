@@ -34,8 +34,6 @@ export function readPackedClientId(reader: ByteReader): string {
   return String.fromCharCode(unit(at), unit(at + 2), unit(at + 4), unit(at + 6))
 }
 
-export const packClientId = (clientId: string): string => String.fromCharCode(...[0, 4, 8, 12].map((at) => Number.parseInt(clientId.slice(at, at + 4), 16)))
-
 export function unpackClientId(packed: string): string {
   let text = ''
   for (let i = 0; i < 4; i++) text += packed.charCodeAt(i).toString(16).padStart(4, '0')

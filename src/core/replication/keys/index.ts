@@ -6,5 +6,5 @@ export {
 } from './key-state'
 export { Keys } from './keys'
 export { CONFLICTS_OPTION } from './option'
-export { Requests, type Write } from './requests'
+export { readRequest, type Write } from './requests'
 export { KeyStore, warnOfClock, warnOfStranger } from './store'

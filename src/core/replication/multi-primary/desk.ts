@@ -2,7 +2,7 @@
 import { coversAll, EMPTY_VECTOR, HybridClock, missing, numberOf, vectorOf, type Vector } from '../../clock'
 import { POSITION_STAMP, type StoreOutcome, type StoreRequest } from '../../machine'
 import { BARE, encodeReply } from '../../statemachine'
-import { changeOf, nameChanged, replyTo, Requests, type Write } from '../keys'
+import { changeOf, nameChanged, readRequest, replyTo, type Write } from '../keys'
 import type { Member } from './member'
 
 /** What a writer in a position weighs in memory. */
@@ -28,7 +28,7 @@ export class Desk {
   request({ token, kind, bytes, level, after: position }: StoreRequest): void {
     const member = this.#member
     const { out, replica, config: { limits, timing } } = member
-    const asked = kind === 'query' ? Requests.ofQuery(bytes) : Requests.ofCommand(bytes)
+    const asked = readRequest(kind, bytes)
     if (asked.kind === 'reply') return out.answer(token, this.#answered(asked.reply))
     if (level === 'strong') return out.answer(token, { kind: 'level-refused' })
     const after = new Map(position)

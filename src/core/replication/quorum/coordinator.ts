@@ -5,7 +5,7 @@
 import { coversAll, EMPTY_VECTOR, HybridClock, join, numberOf, type Vector } from '../../clock'
 import { POSITION_STAMP, type StoreOutcome, type StoreRequest } from '../../machine'
 import { BARE, encodeReply, type Query, type Reply } from '../../statemachine'
-import { changed, changeOf, keyOf, nameAsked, nameChanged, nameOf, openContext, replyTo, Requests, type Write } from '../keys'
+import { changed, changeOf, keyOf, nameAsked, nameChanged, nameOf, openContext, readRequest, replyTo, type Write } from '../keys'
 import { needsMeeting, setsMeet } from './description'
 import type { Hints } from './hints'
 import type { Member } from './member'
@@ -52,7 +52,7 @@ export class Coordinator {
     const stamp = numberOf(stamped.after, POSITION_STAMP)
     const request = { ...stamped, after: new Map(stamped.after) }
     request.after.delete(POSITION_STAMP)
-    const asked = request.kind === 'query' ? Requests.ofQuery(request.bytes) : Requests.ofCommand(request.bytes)
+    const asked = readRequest(request.kind, request.bytes)
     if (asked.kind === 'reply') return this.#end(request, answered(asked.reply))
     if (needsMeeting(request.level) && !this.#setsMeet) return this.#end(request, { kind: 'level-refused' })
     if (![...request.after.keys()].every((id) => member.isMember(id))) return this.#end(request, { kind: 'other-lineage' })

@@ -1,6 +1,6 @@
 /** What a member says of itself. */
 import { coversAll } from '../../clock'
-import { CONFLICTS_TOLD, unknown, type ConflictBrief, type GroupObservation, type PeerObservation, type StoreObservation } from '../../observation'
+import { unknown, type GroupObservation, type PeerObservation, type StoreObservation } from '../../observation'
 import type { Hints } from './hints'
 import type { Member, Peer } from './member'
 
@@ -13,7 +13,7 @@ export function describe(member: Member, hints: Hints): GroupObservation {
     groupId, members, rule: member.quorums, role: 'replica', fence: NO_LOG, leaderId: null,
     log: { firstAvailable: NO_LOG, last: NO_LOG, persisted: NO_LOG, committed: NO_LOG, applied: NO_LOG },
     peers: [...member.peers.values()].map((peer) => peerOf(member, hints, peer)),
-    store: { onlyHere: onlyHere(member, hints), conflicts: conflictsOf(member), kept: keptOf(member) },
+    store: { onlyHere: onlyHere(member, hints), conflicts: member.replica.keys.conflicts.describe(), kept: keptOf(member) },
     ...(member.replica.stage === 'filling' ? { refill: 'others' } : {}),
   }
 }
@@ -43,16 +43,6 @@ function onlyHere(member: Member, hints: Hints): StoreObservation['onlyHere'] {
   const ms = oldestMs(member, hints, upTo)
   const isKnown = ms !== null || peers.length === 0 || peers.some(({ said }) => said !== null)
   return { updates: isKnown ? Math.max(0, member.number - upTo) : UNMEASURED, oldestForMs: ms ?? UNMEASURED }
-}
-
-function conflictsOf({ replica }: Member): StoreObservation['conflicts'] {
-  const { open, settled } = replica.keys.conflicts
-  const keys: ConflictBrief[] = []
-  for (const [key, { versions }] of open) {
-    if (keys.length === CONFLICTS_TOLD.countMax) break
-    keys.push({ key: key.slice(0, CONFLICTS_TOLD.keyCharactersMax), versions: versions.length, sinceAtMs: Math.max(...versions.map(({ atMs }) => atMs)) })
-  }
-  return { open: open.size, settled: settled.size, keys }
 }
 
 function keptOf({ replica: { keys }, peers }: Member): StoreObservation['kept'] {

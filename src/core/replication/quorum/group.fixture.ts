@@ -1,110 +1,11 @@
-/** Three members whose frames a test lets through, holds back or loses. Their disks are durable at once. */
-import { present, seededRandom, utf8Decode, utf8Encode } from '../../base'
-import { EMPTY_VECTOR } from '../../clock'
-import type { Frame, Level, LogRecord, MachineEvent, StoreConfig, StoreOutcome } from '../../machine'
-import { decodeReply, encodeCommand, encodeQuery, type Query, type Reply, type SingleOperation } from '../../statemachine'
+import { StoreGroup } from '../keys/group.fixture'
 import { QuorumMachine } from './machine'
 import type { QuorumOptions } from './member'
 
-export const IDS = ['n1', 'n2', 'n3']
-type Sent = Frame & { readonly from: string }
+export { IDS } from '../keys/group.fixture'
 
-export class Group {
-  readonly events: MachineEvent[] = []
-  readonly alarms = new Set<string>()
-  readonly disks = new Map<string, LogRecord[]>()
-  readonly aheadMs = new Map<string, number>()
-  /** The frames that did not pass. */
-  readonly held: Sent[] = []
-  passes: (frame: Sent) => boolean = () => true
-  readonly #options: QuorumOptions
-  readonly #machines = new Map<string, QuorumMachine>()
-  readonly #random = seededRandom(1)
-  readonly #frames: Sent[] = []
-  #outcome: StoreOutcome[] = []
-  #nowMs = 0
-
+export class Group extends StoreGroup<QuorumMachine> {
   constructor(options: Partial<QuorumOptions> = {}) {
-    this.#options = { read: 0, write: 0, conflicts: 'last-write', ...options }
-    for (const id of IDS) this.start(id, [])
-    this.wait()
-  }
-
-  at(id: string): QuorumMachine {
-    return present(this.#machines.get(id), id)
-  }
-
-  start(nodeId: string, disk = this.disks.get(nodeId) ?? [], snapshot?: Uint8Array): void {
-    const config: StoreConfig = {
-      groupId: 'test', nodeId, members: IDS.map((id) => ({ id, name: id, address: id, voter: true })), timing: { tickMs: 100, electionTicks: 4, heartbeatTicks: 1 },
-      random: this.#random, limits: { appendBytesMax: 2_000 } as StoreConfig['limits'], wallMs: () => this.#nowMs + (this.aheadMs.get(nodeId) ?? 0),
-    }
-    const machine = new QuorumMachine(config, {
-      write: (record) => disk.push(record), send: (frame) => this.#frames.push({ ...frame, from: nodeId }), answer: (_, outcome) => this.#outcome.push(outcome),
-      tell: (event) => this.events.push(event), alarm: (code) => this.alarms.add(code),
-    }, this.#options)
-    if (snapshot) machine.restore(snapshot)
-    for (const record of disk) machine.replay(record)
-    machine.start()
-    this.disks.set(nodeId, disk)
-    this.#machines.set(nodeId, machine)
-  }
-
-  cutOff(id: string): void {
-    this.passes = ({ from, to }) => from !== id && to !== id
-  }
-
-  heal(): void {
-    this.passes = () => true
-    this.wait()
-  }
-
-  deliver(late: readonly Sent[] = []): void {
-    this.#frames.push(...late)
-    for (const frame of this.#frames) {
-      if (this.passes(frame)) this.at(frame.to).receive(frame.from, frame.bytes)
-      else this.held.push(frame)
-    }
-    this.#frames.length = 0
-  }
-
-  wait(ticks = 40): void {
-    for (let i = 0; i < ticks; i++) {
-      this.#nowMs += 100
-      for (const machine of this.#machines.values()) machine.tick()
-      this.deliver()
-    }
-  }
-
-  #ask(id: string, kind: 'command' | 'query', bytes: Uint8Array, level: Level, after = EMPTY_VECTOR): Reply | StoreOutcome {
-    this.#outcome = []
-    this.at(id).request({ token: 1, kind, bytes, level, after })
-    this.deliver()
-    for (let i = 0; i < 100 && this.#outcome.length === 0; i++) this.wait(1)
-    const outcome = present(this.#outcome[0], 'every request is answered')
-    return outcome.kind === 'answered' ? present(decodeReply(outcome.reply), 'a reply') : outcome
-  }
-
-  operate(id: string, operation: SingleOperation, level: Level = 'eventual'): string {
-    return this.#ask(id, 'command', encodeCommand({ kind: 'once', clientId: '0'.repeat(16), after: 0, operation }), level).kind
-  }
-
-  query(id: string, query: Query, level: Level = 'eventual', after = EMPTY_VECTOR): Reply | StoreOutcome {
-    return this.#ask(id, 'query', encodeQuery(query), level, after)
-  }
-
-  put(id: string, key: string, value: string, level?: Level): string {
-    return this.operate(id, { kind: 'put', key, value: utf8Encode(value) }, level)
-  }
-
-  /** Returns the value, the siblings, or why there is none. */
-  get(id: string, key: string, level?: Level, after = EMPTY_VECTOR): string | null {
-    const reply = this.query(id, { kind: 'get', key }, level, after)
-    if (reply.kind === 'versions') return reply.versions.map(({ value }) => value && utf8Decode(value)).join(' | ')
-    return reply.kind === 'value' ? utf8Decode(reply.value) : reply.kind
-  }
-
-  get isConverged(): boolean {
-    return new Set(IDS.map((id) => this.at(id).hash())).size === 1
+    super((config, out) => new QuorumMachine(config, out, { read: 0, write: 0, conflicts: 'last-write', ...options }))
   }
 }

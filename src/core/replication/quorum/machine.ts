@@ -1,9 +1,8 @@
 /** One member of a quorum cluster: docs/protocols/quorum.md. */
-import { fail, ok, type Result } from '../../base'
-import { CLOCK_AHEAD_MS_MAX, coversAll, numberOf, type Vector } from '../../clock'
-import { frameRefused, hostStore, type LogRecord, type StoreConfig, type StoreMachine, type StoreOutput, type StoreRequest } from '../../machine'
-import { ALARM_CODES, type GroupObservation } from '../../observation'
-import { BARE, decodeQuery, encodeReply, openSnapshot, SnapshotWriter } from '../../statemachine'
+import { coversAll, numberOf, type Vector } from '../../clock'
+import { frameRefused, hostStore, type StoreConfig, type StoreMachine, type StoreOutput, type StoreRequest } from '../../machine'
+import type { GroupObservation } from '../../observation'
+import { KeyStore, warnOfClock, warnOfStranger } from '../keys'
 import { AntiEntropy } from './anti-entropy'
 import { Coordinator } from './coordinator'
 import { describe } from './describe'
@@ -15,7 +14,7 @@ import { refusalOf, vectorsOf } from './refusal'
 
 export const quorumProtocol = (options: QuorumOptions) => hostStore('quorum', (config, out) => new QuorumMachine(config, out, options))
 
-export class QuorumMachine implements StoreMachine {
+export class QuorumMachine extends KeyStore implements StoreMachine {
   readonly member: Member
   readonly #isRefill: boolean
   readonly #hints: Hints
@@ -23,6 +22,7 @@ export class QuorumMachine implements StoreMachine {
   readonly #antiEntropy: AntiEntropy
 
   constructor(config: StoreConfig, out: StoreOutput, options: QuorumOptions) {
+    super()
     this.member = new Member(config, out, options)
     this.#isRefill = options.isRefill === true
     this.#hints = new Hints(this.member)
@@ -60,7 +60,7 @@ export class QuorumMachine implements StoreMachine {
     const refusal = isWithinReach(life, numberOf(member.replica.lives, from)) ? refusalOf(member, message, vectors) : 'epoch-out-of-reach'
     if (refusal !== null) {
       member.out.tell(frameRefused(from, refusal))
-      if (refusal === 'unknown-member') member.out.alarm(ALARM_CODES.unknownMember, `${from} spoke of a member that this cluster does not have.`)
+      if (refusal === 'unknown-member') warnOfStranger(member.out, from)
       return message.kind
     }
     if (!acceptLife(member, from, life)) return 'late'
@@ -102,9 +102,8 @@ export class QuorumMachine implements StoreMachine {
   }
 
   #heard(peer: Peer, have: Message<'have'>): void {
-    const { id, life, replica, config, out } = this.member
-    const aheadMs = have.wallMs - config.wallMs()
-    if (aheadMs > CLOCK_AHEAD_MS_MAX) out.alarm(ALARM_CODES.clockAhead, `The clock of ${peer.id} is ${(aheadMs / 1000).toFixed(1)} s ahead of that of ${id}.`)
+    const { id, life, replica } = this.member
+    warnOfClock(this.member, peer.id, have.wallMs)
     if (have.yourLife !== life) return
     if (this.member.isServing && !coversAll(replica.holds, have.floor)) return beginAgain(this.member)
     // A write that the peer made before it held a deletion may lose to that deletion: the two have to meet before one is forgotten.
@@ -122,30 +121,5 @@ export class QuorumMachine implements StoreMachine {
 
   describe(): GroupObservation {
     return describe(this.member, this.#hints)
-  }
-
-  query(bytes: Uint8Array): Uint8Array {
-    const query = decodeQuery(bytes)
-    return query === null ? BARE.malformed : encodeReply(this.member.replica.keys.answer(query))
-  }
-
-  replay(record: LogRecord): boolean {
-    return this.member.replica.replay(record)
-  }
-
-  snapshot(): Uint8Array {
-    const out = new SnapshotWriter(0)
-    this.member.replica.save(out)
-    return out.finish()
-  }
-
-  restore(snapshot: Uint8Array): Result<undefined, 'corrupt'> {
-    const reader = openSnapshot(snapshot)
-    if (reader) this.member.replica.load(reader)
-    return reader?.finished ? ok() : fail('corrupt', 'The snapshot of the keys cannot be read.', 'Refill this member from the others.')
-  }
-
-  hash(): string {
-    return this.member.replica.keys.hash()
   }
 }

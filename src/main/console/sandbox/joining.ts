@@ -2,7 +2,7 @@
 import type { Result } from '../../../core/base'
 import { fail, ok, present } from '../../../core/base'
 import type { MemberKind } from '../../../core/machine'
-import { hasConfigurationGroup } from '../../../core/protocols'
+import { PROTOCOLS } from '../../../core/protocols'
 import type { Cluster } from './cluster'
 import type { ClusterFile, ClusterFileMember } from './cluster-file'
 import { patiently, type ControlCode } from './controls'
@@ -31,8 +31,8 @@ export async function startJoining(cluster: Cluster, nodeId: string, kind: Membe
   const heard = isNewHost || file.port !== undefined ? await hearEachOther([joining], options.hostOf, file.nodes.filter((each) => cluster.observation(each.nodeId)?.reachability === 'ok')) : ok(0)
   if (!heard.ok) return heard
   const among = [...file.nodes.map((each) => ({ nodeId: each.nodeId, port: each.port, member: each.member, ...(each.host && { host: each.host }) })), joining]
-  // With a configuration group nobody stays a learner: a member is taken in, and left out, by the others.
-  const member = joining.member === 'learner' && hasConfigurationGroup(cluster.protocol) ? 'voter' : joining.member
+  // In a kind without learners nobody stays one: a member counts once it has caught up.
+  const member = joining.member === 'learner' && !PROTOCOLS[cluster.protocol].members.includes('learner') ? 'voter' : joining.member
   const node = cluster.addNode({ ...joining, member, among }, file.nextNode + 1)
   const proven = await makeMemberCredentials(options.home, file.clusterId, cluster.folder(nodeId))
   const started = proven.ok ? await node.untilReady() : proven
@@ -84,7 +84,8 @@ export async function removeMember(cluster: Cluster, nodeId: string): Promise<Ch
     // What the group does not know any more has gone before, unheard: only what is left of it here goes now.
     return !asked.ok && asked.error.code === 'no-such-member' ? ok(null) : asked
   }
-  const removed = await ask()
+  // Without a leader, the member first hands on the writes that it took.
+  const removed = await (PROTOCOLS[cluster.protocol].leaderless === true ? patiently(ask) : ask())
   // Where an election came in between, the next leader knows how it ended.
   if (!removed.ok && (removed.error.code !== 'unknown-outcome' || !(await ask()).ok)) return removed
   const gone = await cluster.removeNode(nodeId)
