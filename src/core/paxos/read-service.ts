@@ -61,6 +61,7 @@ export function tickReads(state: PaxosState, reign: Reign): void {
   const { options, ticks } = state
   if ((ticks - reign.sinceTick) % state.config.timing.heartbeatTicks !== 0) return
   for (const [round, tick] of reign.roundTicks) if (tick + 2 * options.leaseTicks < ticks) reign.roundTicks.delete(round)
+  reign.reads.beginAgainUnless((id) => state.window.some(({ quorum }) => quorum.voters.includes(id)))
   if (options.reads === 'lease' && !reign.hasForfeitedLease) {
     reign.reads.newest++
     askToConfirm(state, reign)

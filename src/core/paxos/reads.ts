@@ -64,6 +64,12 @@ export class ReadRounds {
     return confirmed
   }
 
+  /** Voters that have left the window may never answer. If the oldest round waits for one, all reads go into the next round. */
+  beginAgainUnless(isVoter: (id: string) => boolean): void {
+    if (this.#rounds[0]?.configurations.every(({ quorum }) => quorum.voters.every(isVoter)) !== false) return
+    for (const reader of this.drop()) this.add(reader)
+  }
+
   /** Ends the reign: all readers whose reads did not become safe. */
   drop(): Reader[] {
     const readers = [...this.#rounds.flatMap((round) => round.readers), ...this.#collected]

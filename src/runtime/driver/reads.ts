@@ -10,10 +10,15 @@ interface Read {
   readonly room: () => Room
 }
 
+/** A safe read waits at most so many election timeouts for its index: a member that was removed meanwhile never gets there. */
+const APPLY_ELECTIONS_MAX = 30
+
 export class Reads {
+  readonly #electionTicks: number
+  #ticks = 0
   readonly #limits: DriverLimits
   readonly #reads = new Map<number, Read>()
-  #safe: SafeReads[] = []
+  #safe: (SafeReads & { readonly untilTick: number })[] = []
   /** Tokens of those that may be answered. */
   #ready: number[] = []
   /** The same, of clients that had no room for an answer. */
@@ -21,7 +26,8 @@ export class Reads {
   answered = 0
   refused = 0
 
-  constructor(limits: DriverLimits) {
+  constructor(limits: DriverLimits, electionTicks: number) {
+    this.#electionTicks = electionTicks
     this.#limits = limits
   }
 
@@ -39,7 +45,7 @@ export class Reads {
   }
 
   becameSafe(reads: readonly SafeReads[]): void {
-    for (const each of reads) this.#safe.push(each)
+    for (const { index, tokens } of reads) this.#safe.push({ index, tokens, untilTick: this.#ticks + APPLY_ELECTIONS_MAX * this.#electionTicks })
   }
 
   /** The read may be answered from the state as it is. */
@@ -65,6 +71,8 @@ export class Reads {
 
   /** Those whose client had no room are looked at again. */
   tick(): void {
+    this.#ticks++
+    while ((this.#safe[0]?.untilTick ?? Infinity) < this.#ticks) this.drop(this.#safe.shift()?.tokens ?? [], 'leadership-lost')
     if (this.#held.length === 0) return
     this.#ready = [...this.#held, ...this.#ready]
     this.#held = []

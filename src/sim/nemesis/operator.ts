@@ -41,6 +41,9 @@ function isDone({ plan }: Cluster, id: string): boolean {
 export function changeMembers(cluster: Cluster, changes: readonly MemberChange[], mode: 'auto' | 'joint' | 'single'): (() => void) | null {
   const leader = leaderOf(cluster)
   if (leader === null || !cluster.adapter.supports.membership) return null
+  // The console never gives a name twice. A witness has no state, so it cannot come back as a member with data.
+  const wasWitness = (node: SimulatedNode): boolean => node.hasStarted && node.machine.isStateless === true && !leader.machine.members.some(({ id }) => id === node.id)
+  if (changes.some((change) => change.kind === 'set' && change.member !== 'witness' && wasWitness(cluster.node(change.id)))) return null
   // Whoever is to be added runs by then, with nothing on its disk.
   for (const change of changes) if (change.kind === 'set') cluster.start(cluster.node(change.id))
   cluster.phases.reconfiguring(cluster.nowMs + CHANGE_MAX_MS)
