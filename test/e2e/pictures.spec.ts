@@ -2,7 +2,8 @@
 import type { Page } from '@playwright/test'
 import { pagesOf } from '../../src/renderer/src/app/cluster-pages'
 import { expect, screenshotPath, test } from './support'
-import { chooseLanguage, goTo, goToLab, leaderOf, openCluster, sentence, startLoad, startLocalCluster, type Language } from './support/story'
+import { command } from './support/command'
+import { accessibilityOf, chooseLanguage, goTo, goToLab, leaderOf, openCluster, sentence, startLoad, startLocalCluster, type Language } from './support/story'
 
 const SIZES = [{ width: 1440, height: 900 }, { width: 1024, height: 700 }, { width: 1920, height: 1080 }] as const
 const STATES = ['healthy', 'disturbed', 'stopped'] as const
@@ -73,3 +74,43 @@ test('every page: healthy, disturbed and stopped', { tag: '@pictures' }, async (
   await picturesOf(page, base, 'stopped')
   expect(complaints).toEqual([])
 })
+
+/** Kinds whose pages look different: how each is made, and what disturbs it. */
+const KINDS = [
+  ['chain', ['--nodes', '5'], ['kill', 'n1']], ['primary-backup', ['--witnesses', '2'], ['kill', 'n3']],
+  ['quorum', ['--nodes', '5'], ['kill', 'n2']], ['multi-primary', [], ['partition', 'n1,n2/n3']],
+] as const
+const OF_KINDS = ['lab', 'topology', 'health', 'consensus', 'alerts', 'events', 'replication'].filter((name) => wanted?.includes(name) !== false)
+
+for (const [kind, flags, fault] of KINDS) {
+  test(`the pages of ${kind}: healthy, disturbed and in the past`, { tag: '@pictures' }, async ({ quorate }) => {
+    test.setTimeout(300_000)
+    const { page } = quorate
+    await command(quorate, 'cluster', 'create', 'prices', '--protocol', kind, ...flags)
+    await openCluster(page, 'prices')
+    await goTo(page, 'Lab')
+    await startLoad(page)
+    const base = /#(\/clusters\/[^/]+)/.exec(page.url())?.[1] ?? ''
+    const takeAll = async (look: string): Promise<void> => {
+      for (const name of ['overview', ...OF_KINDS]) {
+        await visit(page, name === 'overview' ? '/' : `${base}/${name}`)
+        await picture(page, `${kind}-${name}-${look}`)
+      }
+    }
+    await page.setViewportSize(SIZES[0])
+    await takeAll('healthy')
+    await command(quorate, 'cluster', 'fault', ...fault)
+    await expect(sentence(page)).toHaveText(/^Writes go on.* is (down|cut off)/, { timeout: 60_000 })
+    await takeAll('disturbed')
+    expect.soft((await accessibilityOf(page)).violations).toEqual([])
+
+    await chooseLanguage(page, 'zh-CN')
+    await page.setViewportSize(SIZES[1])
+    await page.emulateMedia({ colorScheme: 'dark' })
+    await visit(page, `${base}/replication`)
+    const chart = page.getByRole('main').getByRole('slider').last()
+    for (const key of ['End', 'PageDown', 'PageDown', 'PageDown', 'Enter', 'Escape']) await chart.press(key)
+    await picture(page, `${kind}-replication-past`)
+    expect(quorate.complaints).toEqual([])
+  })
+}

@@ -72,3 +72,10 @@ describe('geometry', () => {
     expect(hullOf([{ x: 0, y: 0 }, { x: 4, y: 0 }, { x: 2, y: 1 }, { x: 4, y: 4 }, { x: 0, y: 4 }])).toHaveLength(4)
   })
 })
+
+it('a chain hangs from its head to its tail, below those that are outside it', () => {
+  const { points } = layoutOf([{ id: 'n1', fedBy: 'n3' }, { id: 'n2', isHead: true }, { id: 'n3', fedBy: 'n2' }, { id: 'w1' }], { width: 800, height: 500 })
+  const along = (axis: 'x' | 'y'): string[] => [...points].sort(([, one], [, other]) => one[axis] - other[axis]).map(([id]) => id)
+  expect(along('x').filter((id) => id !== 'w1')).toEqual(['n2', 'n3', 'n1'])
+  expect(along('y')).toEqual(['w1', 'n2', 'n1', 'n3'])
+})
