@@ -109,7 +109,7 @@ for (const [kind, flags, fault] of KINDS) {
     await page.emulateMedia({ colorScheme: 'dark' })
     await visit(page, `${base}/replication`)
     const chart = page.getByRole('main').getByRole('slider').last()
-    for (const key of ['End', 'PageDown', 'PageDown', 'PageDown', 'Enter', 'Escape']) await chart.press(key)
+    for (const key of ['End', 'PageDown', 'Enter', 'Escape']) await chart.press(key)
     await picture(page, `${kind}-replication-past`)
     expect(quorate.complaints).toEqual([])
   })

@@ -72,6 +72,7 @@ describe('without a leader', () => {
     const { store } = derive(leaderless(1, 1, { down: ['n3'] }, ALONE), NOW)
     expect(store?.pairs.filter(({ to }) => to === 'n1').map(({ entries }) => entries)).toEqual([1n, { unknown: 'unreachable' }])
     expect(store?.onOneDisk.at(-1)?.updates).toEqual({ unknown: 'unreachable' })
+    expect(store?.pairs.filter(({ from }) => from === 'n1').map(({ isHeard }) => isHeard)).toEqual([true, false])
     expect(store?.heldUp).toEqual({ by: ['n3'], updates: 5 })
   })
 

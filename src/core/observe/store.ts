@@ -10,17 +10,19 @@ type Rule = Pick<StoreDerivation, 'read' | 'write'>
 
 const untold = ({ answering }: Voice) => unknown(answering ? 'not-reported' : 'unreachable')
 
-function pairOf(from: Voice, to: Voice): PairLag {
+const hears = (survey: Survey, id: string, other: string): boolean => survey.byId.get(other)?.answering === true && !isCutBetween(survey, id, other)
+
+function pairOf(survey: Survey, from: Voice, to: Voice): PairLag {
   const none = untold(from)
   const { entries = none, bytes = none, seconds = none, silentForMs = none } = from.group?.peers.find(({ id }) => id === to.id)?.lag ?? {}
-  return { from: from.id, to: to.id, entries, bytes, seconds, silentForMs }
+  return { from: from.id, to: to.id, entries, bytes, seconds, silentForMs, isHeard: hears(survey, from.id, to.id) && knownOr(silentForMs, 0) <= survey.thresholds.staleAfterMs }
 }
 
 /** Under load somebody has always yet to confirm something. That holds nothing up as long as it is heard. */
 function heldUpIn(survey: Survey): StoreDerivation['heldUp'] {
   const waits = survey.voters.flatMap(({ id, group }) => {
     const { updates = 0, waitsFor = [] } = group?.store?.kept ?? {}
-    return waitsFor.filter((other) => updates > 0 && (survey.byId.get(other)?.answering !== true || isCutBetween(survey, id, other))).map((other) => ({ other, updates }))
+    return waitsFor.filter((other) => updates > 0 && !hears(survey, id, other)).map((other) => ({ other, updates }))
   })
   return waits.length === 0 ? null : { by: [...new Set(waits.map(({ other }) => other))].sort(), updates: Math.max(...waits.map(({ updates }) => updates)) }
 }
@@ -31,7 +33,7 @@ export function storeOf(survey: Survey, { read, write }: Rule): StoreDerivation 
   const { voters } = survey
   return {
     read, write, conflicts: conflictsIn(survey), heldUp: heldUpIn(survey),
-    pairs: voters.flatMap((from) => voters.filter((to) => to !== from).map((to) => pairOf(from, to))),
+    pairs: voters.flatMap((from) => voters.filter((to) => to !== from).map((to) => pairOf(survey, from, to))),
     onOneDisk: voters.map((voice) => ({ nodeId: voice.id, ...(voice.group?.store?.onlyHere ?? { updates: untold(voice), oldestForMs: untold(voice) }) })),
   }
 }

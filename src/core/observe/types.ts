@@ -202,6 +202,8 @@ export interface ConfigurationDerivation {
 export interface PairLag extends Omit<Lag, 'basis'> {
   readonly from: string
   readonly to: string
+  /** False if `to` is down, cut off or silent: the figures then tell only what it has not confirmed. */
+  readonly isHeard: boolean
 }
 
 /** A group without a leader. */

@@ -1,6 +1,6 @@
 /** One round of observations for a person at a terminal. */
 import { isUnknown, type ClusterMoment, type Measured, type NodeObservation, type Position } from '../../core/observation'
-import { DEFAULT_THRESHOLDS, durationInWords, say, type ClusterDerivation, type ConfigurationDerivation, type PairLag, type StoreDerivation, type TopologyNode } from '../../core/observe'
+import { durationInWords, say, type ClusterDerivation, type ConfigurationDerivation, type PairLag, type StoreDerivation, type TopologyNode } from '../../core/observe'
 import { printable } from './outcome'
 import type { ClusterIdentity } from './public-json'
 
@@ -49,8 +49,8 @@ function configurationLines({ route, members, outside, group }: ConfigurationDer
 }
 
 function storeLines({ pairs, onOneDisk, heldUp }: StoreDerivation, nameOf: (id: string) => string): string[] {
-  const lacking = ({ entries, silentForMs }: PairLag): string =>
-    (!isUnknown(silentForMs) && silentForMs > DEFAULT_THRESHOLDS.staleAfterMs ? `not heard for ${durationInWords(silentForMs)}` : show(entries, String))
+  const lacking = ({ entries, silentForMs, isHeard }: PairLag): string =>
+    (isHeard ? show(entries, String) : show(silentForMs, (ms) => `not heard for ${durationInWords(ms)}`))
   const ids = onOneDisk.map(({ nodeId }) => nodeId)
   const rows = onOneDisk.map(({ nodeId, updates }) => ['', nameOf(nodeId), ...ids.map((id) => pairs.filter(({ from, to }) => from === nodeId && to === id).map(lacking)[0] ?? '-'), show(updates, String)])
   return [

@@ -2,18 +2,18 @@
 /** The lag between two members now. Of a member that is not heard there is no figure. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown, unknown } from '../../../../core/observation'
+import { isUnknown, knownOr, unknown } from '../../../../core/observation'
 import type { PairLag } from '../../../../core/observe'
 import { useFormat } from '../../composables'
 import { Figure } from '../../ui'
-import { currentOf, lagText, unheardMs, type LagUnit } from './model'
+import { currentOf, lagText, type LagUnit } from './model'
 
-const props = defineProps<{ lag: Omit<PairLag, 'from' | 'to'> | undefined; unit: LagUnit; inWords?: boolean }>()
+const props = defineProps<{ lag: Omit<PairLag, 'from' | 'to' | 'isHeard'> | undefined; isHeard: boolean; unit: LagUnit; inWords?: boolean }>()
 const { t, locale } = useI18n()
 const format = useFormat()
-const silentMs = computed(() => (props.lag ? unheardMs(props.lag) : null))
+const silentMs = computed(() => (props.lag && !props.isHeard ? knownOr(props.lag.silentForMs, null) : null))
 const shown = computed(() => {
-  const value = props.lag ? currentOf(props.lag, props.unit) : unknown('unreachable')
+  const value = props.lag && props.isHeard ? currentOf(props.lag, props.unit) : unknown('unreachable')
   if (isUnknown(value)) return value
   const amount = lagText(value, props.unit, locale.value)
   return props.inWords ? t(props.unit === 'entries' ? 'route.entriesBehind' : 'route.behind', { amount }, value === 1 ? 1 : 2) : amount

@@ -8,7 +8,7 @@ import { useFormat } from '../../composables'
 import { Figure } from '../../ui'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
-import { CHARTS_MAX, unheardMs, type PairCharts } from './model'
+import { CHARTS_MAX, type PairCharts } from './model'
 import PairChart from './PairChart.vue'
 import PairFigure from './PairFigure.vue'
 
@@ -20,7 +20,7 @@ const isLarge = computed(() => props.pairs.length > CHARTS_MAX)
 const chartedAt = ref(0)
 
 function detailOf(pair: PairLag): string {
-  if (unheardMs(pair) !== null) return isUnknown(pair.entries) || pair.entries === 0n ? '' : t('pairs.unconfirmed', { amount: format.value.number(pair.entries) })
+  if (!pair.isHeard) return isUnknown(pair.entries) || pair.entries === 0n ? '' : t('pairs.unconfirmed', { amount: format.value.number(pair.entries) })
   return isUnknown(pair.seconds) || pair.seconds === 0 || props.charts.unit === 'seconds' ? '' : t('pairs.oldestAgo', { span: format.value.duration(pair.seconds * 1000) })
 }
 const rows = computed(() => props.nodes.map((from) => {
@@ -46,7 +46,7 @@ const rows = computed(() => props.nodes.map((from) => {
         </th>
         <td v-for="{ to, pair } of cells" :key="to.id" :class="{ own: !pair }">
           <div v-if="pair" class="cell">
-            <p><PairFigure :lag="pair" :unit="charts.unit" /> <small>{{ detailOf(pair) }}</small></p>
+            <p><PairFigure :lag="pair" :is-heard="pair.isHeard" :unit="charts.unit" /> <small>{{ detailOf(pair) }}</small></p>
             <PairChart v-if="!isLarge || at === chartedAt" :charts="charts" :from="from.id" :to="to.id" :label="t('pairs.chart', { from: from.name, to: to.name })" />
           </div>
           <p v-else><Figure :value="requests" /> <small>{{ t('pairs.requests') }}</small></p>

@@ -40,7 +40,7 @@ const committed = computed(() => {
     <p v-if="route === 'line'" class="end"><b>{{ t('route.requests') }}</b><i class="arrow" /><Figure :value="requests" :unit="`/${t('ui.units.s')}`" /></p>
     <template v-for="{ id, node, seat, sender, lag, where, flushMs, rttMs } of members" :key="id">
       <div v-if="sender" class="link" :class="{ left: seat.pointsLeft, broken: rttMs === null }" :style="{ gridArea: seat.link }">
-        <b><PairFigure :lag="lag" :unit="charts.unit" in-words /></b>
+        <b><PairFigure :lag="lag" :is-heard="rttMs !== null" :unit="charts.unit" in-words /></b>
         <i class="arrow" /><i class="arrow back" />
         <span class="faint">{{ rttMs === null ? t('route.noRoundTrip') : t('route.roundTrip', { span: format.milliseconds(rttMs) }) }}</span>
         <PairChart :charts="charts" :from="sender.id" :to="id" :label="t('pairs.chart', { from: sender.name, to: node.name })" />
@@ -59,7 +59,7 @@ const committed = computed(() => {
     <li class="faint" aria-hidden="true">{{ t('route.others') }}</li>
     <li v-for="node of others" :key="node.id">
       <svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="node.glyph" :stale="node.stale" /></svg><b>{{ node.name }}</b> {{ node.roleText }}
-      <PairFigure v-if="node.fedBy" :lag="derivation.lag.find(({ nodeId }) => nodeId === node.id)" :unit="charts.unit" in-words />
+      <PairFigure v-if="node.fedBy" is-heard :lag="derivation.lag.find(({ nodeId }) => nodeId === node.id)" :unit="charts.unit" in-words />
     </li>
   </ul>
 </template>

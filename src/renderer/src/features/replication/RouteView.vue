@@ -12,7 +12,7 @@ import { useSeries } from '../../composables/charts/useSeries'
 import { useSteady } from '../../composables/moments/useSteady'
 import { wholeLine } from '../../composables/vitals/model'
 import { EmptyState, Notice, Panel } from '../../ui'
-import { lagText, type PairCharts } from './model'
+import type { PairCharts } from './model'
 import { legsOf, pacerOf, usualOf, type Hop } from './route'
 import RouteDrawing from './RouteDrawing.vue'
 import WhoBelongs from './WhoBelongs.vue'
@@ -39,7 +39,7 @@ const route = computed(() => derivation.value?.configuration?.route ?? 'line')
 const hops = computed((): readonly Hop[] => {
   const { nodes = [], links = [] } = derivation.value?.topology ?? {}
   return (derivation.value?.configuration?.members ?? []).flatMap((each) => nodes.filter(({ id }) => id === each)).map(({ id, name, fedBy, reachability }) => {
-    const link = links.find(({ from, to, state }) => from === fedBy && to === id && state === 'up')
+    const link = links.find(({ from, to, state }) => from === fedBy && to === id && state === 'up' && reachability === 'ok')
     const flush = reachability === 'ok' ? usualOf(recorded(FLUSH, id), time.atMs) : null
     return { id, name, flushMs: flush?.value ?? null, rttMs: fedBy === undefined ? 0 : knownOr(link?.rttMs ?? null, null) }
   })
@@ -62,7 +62,7 @@ const waits = computed((): readonly ChartSeries[] => {
 
 <template>
   <div v-if="derivation?.configuration" class="view">
-    <Panel :heading="t(`route.${route}.heading`)" :note="`${t(`route.${route}.note`)} ${t('pairs.scale', { top: lagText(charts.ceiling, charts.unit, locale) })}`" flush>
+    <Panel :heading="t(`route.${route}.heading`)" :note="t(`route.${route}.note`)" flush>
       <template #tools><slot /></template>
       <RouteDrawing v-model:lit="lit" :route="route" :hops="hops" :derivation="derivation" :moment="moment" :charts="charts" :pacer-id="pacer?.id" />
     </Panel>

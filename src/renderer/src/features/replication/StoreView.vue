@@ -34,7 +34,7 @@ const peak = computed(() => lines.value.flatMap(({ id, points }) => points.filte
 
 <template>
   <div v-if="store" class="view">
-    <Panel :heading="t('pairs.heading')" :note="`${t('pairs.note')} ${t('pairs.scale', { top: lagText(charts.ceiling, charts.unit, locale) })}`" flush>
+    <Panel :heading="t('pairs.heading')" :note="t('pairs.note')" flush>
       <template #tools><slot /></template>
       <PairMatrix :nodes="nodes" :pairs="store.pairs" :observations="moment?.observations ?? []" :charts="charts" />
     </Panel>

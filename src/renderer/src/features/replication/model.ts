@@ -1,6 +1,6 @@
 /** From recorded series and current lag to the panels of the page. Pure. */
 import { isUnknown, type Measured } from '../../../../core/observation'
-import { DEFAULT_THRESHOLDS, type FollowerLag } from '../../../../core/observe'
+import type { FollowerLag } from '../../../../core/observe'
 import type { Metric, SeriesPoints } from '../../../../contract/history'
 import { peaksOf, type ChartSeries } from '../../composables/charts/points'
 import type { TimeRange } from '../../composables/charts/range'
@@ -19,9 +19,6 @@ export interface PairCharts {
   readonly isLoading: boolean
   readonly series: readonly SeriesPoints[]
 }
-
-/** For how long the reporter has not heard the other member; null if it hears it. */
-export const unheardMs = ({ silentForMs }: Pick<FollowerLag, 'silentForMs'>): number | null => (!isUnknown(silentForMs) && silentForMs > DEFAULT_THRESHOLDS.staleAfterMs ? silentForMs : null)
 
 /** More charts than this are not read at once and cost too much while live. */
 export const CHARTS_MAX = 6

@@ -87,6 +87,7 @@ const texts = computed(() => {
 .led .wire { stroke: var(--text-3); }
 .arrow { fill: var(--text-3); }
 .aside .wire { stroke: var(--line-strong); }
+.aside.up:not(:hover, .selected) .wire { opacity: 0.55; }
 .gone .wire { stroke: var(--line-strong); stroke-dasharray: 2 6; stroke-width: 1; }
 .half { cursor: pointer; }
 .half:hover .wire { stroke: var(--text-1); }

@@ -12,7 +12,7 @@ export default {
     client: 'Client', told: 'told after {span}', whole: 'whole write', waited: 'What writes waited for', noWrites: 'No write was measured in this stretch',
     noWritesHint: 'Start the load in the Lab, or choose a longer stretch.', unmeasured: 'No write has been measured along this whole route.',
     pace: 'The disk of {name} sets the pace.', paceText: 'A write waits for every member; {name} takes {slow}, the others at most {others}.',
-    changes: 'No new first member in this stretch | {n} new first member in this stretch | {n} new first members in this stretch',
+    changes: 'Nobody took the lead in this stretch | A member took the lead once in this stretch | A member took the lead {n} times in this stretch',
     belongs: {
       heading: 'Who belongs', members: 'Members with the data', 'configuration-group': 'Configuration group',
       holders: 'Only one holds every write | One of {count} must be left', votes: 'Raft: {needed} of {voters} must agree on who belongs',
@@ -20,7 +20,7 @@ export default {
     },
   },
   pairs: {
-    heading: 'Who has whose updates', note: 'Rows write, columns have yet to confirm.', scale: 'Charts: 0 to {top}.', updates: 'Updates',
+    heading: 'Who has whose updates', note: 'what the member above has yet to confirm to the one on the left', updates: 'Updates',
     writtenAt: 'written at', towards: 'on its way to {name}', chart: 'Lag from {from} to {to}', charts: 'Charts', unheard: 'not heard for {span}',
     unconfirmed: '{amount} not confirmed', oldestAgo: 'oldest {span}', requests: 'own requests a second', cost: 'What losing a disk would cost',
     costNote: 'acknowledged updates that only one disk holds', onlyOn: 'only on {name}', peak: 'Most in this stretch: {amount}, only on {name}, at {at}.',
