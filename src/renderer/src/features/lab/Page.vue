@@ -106,7 +106,7 @@ useCommands(computed(() => {
           </section>
           <section :aria-label="t('lab.partition.heading')">
             <h2>{{ t('lab.partition.heading') }}</h2>
-            <PartitionEditor :members="members" :needed="derivation?.margin.needed ?? members.length" :proposal="proposal" :disabled="notRunning" :busy="sandbox.busy.value.has('addFault')" @apply="sandbox.addFault" />
+            <PartitionEditor :members="members" :needed="derivation?.store?.write ?? (derivation?.configuration?.group ?? derivation)?.margin.needed ?? members.length" :holders="derivation?.configuration?.members" :proposal="proposal" :disabled="notRunning" :busy="sandbox.busy.value.has('addFault')" @apply="sandbox.addFault" />
           </section>
         </div>
         <div v-else class="below">

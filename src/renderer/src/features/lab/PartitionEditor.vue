@@ -6,7 +6,7 @@ import { Button } from '../../ui'
 import { assignmentOf, decidingGroup, groupsOf, GROUPS_MAX, moved, partitionOf, wholeAssignment, type Assignment } from './model'
 import type { PartitionFault } from '../../../../contract/sandbox'
 
-const props = defineProps<{ members: readonly { readonly id: string; readonly name: string; readonly voter: boolean; readonly answers: boolean }[]; needed: number; proposal: readonly (readonly string[])[] | null; disabled: boolean; busy: boolean }>()
+const props = defineProps<{ members: readonly { readonly id: string; readonly name: string; readonly voter: boolean; readonly answers: boolean }[]; needed: number; holders?: readonly string[] | undefined; proposal: readonly (readonly string[])[] | null; disabled: boolean; busy: boolean }>()
 const emit = defineEmits<{ apply: [fault: PartitionFault] }>()
 const { t } = useI18n()
 const root = useTemplateRef<HTMLElement>('root')
@@ -21,7 +21,11 @@ const lists = computed(() => Array.from({ length: Math.max(2, columns.value) }, 
 const fault = computed(() => partitionOf(assignment.value))
 const verdict = computed(() => {
   if (!fault.value) return t('lab.partition.whole')
-  const deciding = decidingGroup(lists.value.map(votes), props.needed)
+  // Where `holders` must all hold each write, a group goes on with all of them, or with one and the votes to leave the others out.
+  const { holders = [], needed } = props
+  const groups = lists.value.map(votes).map((ids) => (holders.length === 0 || holders.some((id) => ids.includes(id)) ? ids : []))
+  if (groups.filter(({ length }) => length >= needed).length > 1) return t('lab.partition.several')
+  const deciding = decidingGroup(groups, needed) ?? decidingGroup(groups.map((ids) => ids.filter((id) => holders.includes(id))), Math.max(1, holders.length))
   return deciding === null ? t('lab.partition.nobody') : t('lab.partition.deciding', { group: deciding + 1 })
 })
 const over = ref<number | null>(null)

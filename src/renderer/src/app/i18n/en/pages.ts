@@ -172,7 +172,7 @@ export default {
     },
     partition: {
       heading: 'Partition', hint: 'Drag members into groups, or move them with the left and right arrow keys. Groups do not hear each other.', group: 'Group {group}', member: '{name}, in group {group}. Left and right move it.',
-      whole: 'All members hear each other.', nobody: 'No group holds a quorum: writes will stop.', deciding: 'Group {group} holds a quorum and can go on.', apply: 'Partition', reset: 'Put all together',
+      whole: 'All members hear each other.', nobody: 'No group holds a quorum: writes will stop.', several: 'Several groups go on taking writes: conflicts may follow.', deciding: 'Group {group} holds a quorum and can go on.', apply: 'Partition', reset: 'Put all together',
     },
     load: {
       clients: 'Clients', rate: 'Operations a second', unlimited: 'As fast as answers come', valueBytes: 'Size of a value', readShare: 'Share of reads',

@@ -174,7 +174,7 @@ export default {
     },
     partition: {
       heading: '分区', hint: '将成员拖入各组，或用左右方向键移动。各组之间互相听不到。', group: '第 {group} 组', member: '{name}，位于第 {group} 组。左右键可移动。',
-      whole: '所有成员可以互相听到。', nobody: '没有一组达到法定人数：写入将停止。', deciding: '第 {group} 组达到法定人数，可以继续工作。', apply: '分区', reset: '全部合并',
+      whole: '所有成员可以互相听到。', nobody: '没有一组达到法定人数：写入将停止。', several: '多个组将继续接受写入：之后可能出现冲突。', deciding: '第 {group} 组达到法定人数，可以继续工作。', apply: '分区', reset: '全部合并',
     },
     load: {
       clients: '客户端数', rate: '每秒操作数', unlimited: '得到应答即发送下一个', valueBytes: '值的大小', readShare: '读操作占比',
