@@ -1,5 +1,6 @@
 /** Everything a window may say to the console service. */
 import { clustersContract } from './clusters'
+import { conflictsContract } from './conflicts'
 import { enginesContract } from './engines'
 import { healthContract } from './health'
 import { historyContract } from './history'
@@ -14,6 +15,7 @@ import { systemContract } from './system'
 
 export const consoleContract = {
   ...clustersContract,
+  ...conflictsContract,
   ...sandboxContract,
   ...loadContract,
   ...probeContract,

@@ -18,6 +18,7 @@ import { serveChannel } from '../../wire/serve'
 import { openAllowedCommands } from './allowed-commands'
 import { badgeOf } from './badge'
 import { clusterHandlers } from './cluster-handlers'
+import { conflictHandlers } from './conflicts'
 import { openCommandSocket, type CommandSocket } from './command-socket'
 import { BRIEF_HOLDER, openDataDirectory, openDocument, UnreadableFile, type DataDirectory, type DataDirectoryCode } from './data-directory'
 import { Engines } from './engines'
@@ -390,6 +391,7 @@ export class ConsoleService {
   private assemble(): Handlers<ConsoleContract> {
     const { registry, engines, live, lists, notices, settings, statuses, recorder } = this
     return {
+      ...conflictHandlers(this.sandboxOptions()),
       ...clusterHandlers({ registry, live, lists }),
       ...sandboxHandlers(this.sandboxOptions()),
       ...loadHandlers(this.sandboxOptions()),

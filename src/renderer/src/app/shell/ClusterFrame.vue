@@ -3,7 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { useClusterMoment, useClusters, useIncidents, useRanking, useTime } from '../../composables'
+import { useClusterMoment, useClusters, useDerivation, useIncidents, useRanking, useTime } from '../../composables'
 import NeedMark from '../../composables/ranking/NeedMark.vue'
 import StateSentence from '../../composables/ranking/StateSentence.vue'
 import { Badge, Button, EmptyState, StaleBadge } from '../../ui'
@@ -29,7 +29,9 @@ const need = computed(() => (isSilenced.value ? 'silenced' : status.value && ['q
 const heardAtMs = computed(() => Math.max(0, ...(moment.value?.observations.map((observation) => observation.atMs) ?? [])))
 const stale = computed(() => heardAtMs.value > 0 && time.atMs - heardAtMs.value > STALE_AFTER_MS && status.value?.state !== 'stopped' && status.value?.state !== 'behind')
 const open = computed(() => incidents.countOf(props.clusterId))
-const tabs = computed(() => pagesOf(cluster.value))
+const derivation = useDerivation(() => props.clusterId)
+const store = computed(() => derivation.value?.store)
+const tabs = computed(() => pagesOf(cluster.value, store.value !== undefined || router.currentRoute.value.name === 'conflicts'))
 </script>
 
 <template>
@@ -53,6 +55,7 @@ const tabs = computed(() => pagesOf(cluster.value))
       <nav class="tabs" :aria-label="t('shell.tabs.label')">
         <RouterLink v-for="tab in tabs" :key="tab" class="tab" :to="{ name: tab, params: { clusterId } }">
           {{ t(`shell.tabs.${tab}`) }}<span v-if="tab === 'alerts' && open > 0" class="count">{{ open }}</span>
+          <span v-else-if="tab === 'conflicts' && store?.conflicts" class="count mild">{{ store.conflicts }}</span>
         </RouterLink>
       </nav>
     </header>
@@ -77,4 +80,5 @@ h1 { min-width: 0; overflow-wrap: anywhere; }
 .count { min-width: 17px; padding: 0 4px; border-radius: var(--radius-round); background: var(--state-lost-soft); color: var(--state-lost); font-size: var(--text-s); font-weight: var(--weight-strong); text-align: center; }
 .content { flex: 1; min-height: 0; overflow: auto; }
 @media (max-height: 560px) { .frame { height: auto; } .content { overflow: visible; } }
+.count.mild { color: var(--state-risk); background: var(--state-risk-soft); }
 </style>

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { TIME_LIMITS, useClusters, useCommands, useKeys, useSystem, useTime, useToasts, type Command, type KeyBinding } from '../../composables'
+import { TIME_LIMITS, useClusters, useCommands, useKeys, useMoments, useSystem, useTime, useToasts, type Command, type KeyBinding } from '../../composables'
 import type { Settings } from '../../../../contract/system'
 import { pagesOf } from '../cluster-pages'
 
@@ -24,7 +24,9 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
     const result = await system.change(part)
     if (!result.ok) toasts.fail(t('shell.failed.settings'), result.error)
   }
-  const pages = computed(() => pagesOf(clusters.byId(clusterId.value)))
+  const moments = useMoments()
+  const isLeaderless = computed(() => moments.liveMoment(clusterId.value ?? '')?.observations.some(({ groups }) => groups[0]?.store))
+  const pages = computed(() => pagesOf(clusters.byId(clusterId.value), isLeaderless.value))
 
   useKeys(() => t('shell.keys.window'), (): KeyBinding[] => [
     { keys: 'Mod+Shift+P', text: t('shell.keys.palette'), everywhere: true, run: open.openPalette },

@@ -2,6 +2,7 @@ import { ENGLISH } from '../../../../../core/observe'
 import { CONSOLE_SENTENCES } from '../../../../../contract/console-sentences'
 import { ENGLISH_WORDS } from '../../../ui'
 import alerting from './alerting'
+import conflicts from './conflicts'
 import failures from './failures'
 import hosts from './hosts'
 import incidents from './incidents'
@@ -17,4 +18,4 @@ import shell from './shell'
 import simulator from './simulator'
 import vitals from './vitals'
 
-export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, failures, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }
+export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, conflicts, failures, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }

@@ -1,5 +1,6 @@
 import { CHINESE } from '../../../../../contract/zh-CN'
 import alerting from './alerting'
+import conflicts from './conflicts'
 import failures from './failures'
 import hosts from './hosts'
 import incidents from './incidents'
@@ -16,4 +17,4 @@ import simulator from './simulator'
 import ui from './ui'
 import vitals from './vitals'
 
-export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, failures, sentences: CHINESE.sentences }
+export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, conflicts, failures, sentences: CHINESE.sentences }
