@@ -9,6 +9,7 @@ const PATIENT = { timeout: 60_000 }
 test('a chain loses its head, and goes on in a new configuration', async ({ quorate }) => {
   test.setTimeout(240_000)
   const { page } = quorate
+  page.setDefaultTimeout(PATIENT.timeout)
   await command(quorate, 'cluster', 'create', 'prices', '--protocol', 'chain', '--nodes', '3')
   await openCluster(page, 'prices')
   await goTo(page, 'Replication')
@@ -20,11 +21,11 @@ test('a chain loses its head, and goes on in a new configuration', async ({ quor
   await expect.poll(async () => (head = await leaderOf(page)), PATIENT).not.toBe('')
   await command(quorate, 'cluster', 'fault', 'kill', head)
   await expect(sentence(page)).toHaveText(new RegExp(`^Writes go on\\. .*${head} is down.*Losing one more stops writes: 2 of 3`), PATIENT)
-  await expect(chain.getByRole('list', { name: 'Outside the configuration' })).toContainText(`${head} Down`)
-  await expect(page.getByRole('region', { name: 'Who belongs' }).getByRole('button', { name: 'left out' }).first()).toBeVisible()
+  await expect(chain.getByRole('list', { name: 'Outside the configuration' })).toContainText(`${head} Down`, PATIENT)
+  await expect(page.getByRole('region', { name: 'Who belongs' }).getByRole('button', { name: 'left out' }).first()).toBeVisible(PATIENT)
   expect((await accessibilityOf(page)).violations).toEqual([])
 
   await goTo(page, 'Incidents')
-  await expect(page.getByRole('article', { name: `${head} was killed` })).toHaveCount(1)
+  await expect(page.getByRole('article', { name: `${head} was killed` })).toHaveCount(1, PATIENT)
   expect(quorate.complaints).toEqual([])
 })

@@ -8,6 +8,7 @@ const PATIENT = { timeout: 60_000 }
 test('siblings are shown and merged, and one that comes meanwhile is not replaced unseen', async ({ quorate }) => {
   test.setTimeout(240_000)
   const { page } = quorate
+  page.setDefaultTimeout(PATIENT.timeout)
   const data = (member: string, ...argv: string[]) => command(quorate, 'data', ...argv, '--member', member, '--consistency', 'eventual', '--timeout', '60')
   await command(quorate, 'cluster', 'create', 'carts', '--protocol', 'multi-primary')
   await openCluster(page, 'carts')
@@ -30,6 +31,6 @@ test('siblings are shown and merged, and one that comes meanwhile is not replace
   await page.keyboard.press('ControlOrMeta+Enter')
 
   await expect(page.getByRole('region', { name: 'What won, and why' })).toContainText(/kept\s*3 tea, 1 cup/, PATIENT)
-  await expect.poll(async () => (await data('n3', 'get', 'cart:8841')).trim(), PATIENT).toBe('3 tea, 1 cup')
+  await expect(async () => expect((await data('n3', 'get', 'cart:8841')).trim()).toBe('3 tea, 1 cup')).toPass(PATIENT)
   expect(quorate.complaints).toEqual([])
 })

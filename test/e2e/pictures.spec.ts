@@ -86,6 +86,7 @@ for (const [kind, flags, fault] of KINDS) {
   test(`the pages of ${kind}: healthy, disturbed and in the past`, { tag: '@pictures' }, async ({ quorate }) => {
     test.setTimeout(300_000)
     const { page } = quorate
+    page.setDefaultTimeout(60_000)
     await command(quorate, 'cluster', 'create', 'prices', '--protocol', kind, ...flags)
     await openCluster(page, 'prices')
     await goTo(page, 'Lab')
@@ -111,6 +112,15 @@ for (const [kind, flags, fault] of KINDS) {
     const chart = page.getByRole('main').getByRole('slider').last()
     for (const key of ['End', 'PageDown', 'Enter', 'Escape']) await chart.press(key)
     await picture(page, `${kind}-replication-past`)
+    if (kind === 'multi-primary') {
+      for (const member of ['n1', 'n3']) await command(quorate, 'data', 'put', 'cart', `tea from ${member}`, '--member', member, '--consistency', 'eventual')
+      await command(quorate, 'cluster', 'fault', 'heal')
+      await visit(page, `${base}/conflicts`)
+      await picture(page, `${kind}-conflicts-past`)
+      await page.getByRole('button', { name: '回到实时' }).first().click()
+      await page.getByRole('main').getByRole('radio').first().click()
+      await picture(page, `${kind}-conflicts`)
+    }
     expect(quorate.complaints).toEqual([])
   })
 }

@@ -228,6 +228,7 @@ export default {
   'event.configuration': '配置 {fence}：{members}。{howKey}',
   'change.left': '{names} 被移出。',
   'change.joined': '{names} 已加入。',
+  'change.first': '集群开始运行。',
   'change.same': '成员不变。',
   'event.writes-waited': '写入等待了 {forMs}。',
   'event.merged': '已没有键存在并存版本。',

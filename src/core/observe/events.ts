@@ -52,7 +52,7 @@ function lineupEvents(was: Lineup | null, is: Lineup): Draft[] {
   if (was === null || is.fence.value <= was.fence.value) return []
   const onlyIn = (one: Lineup, other: Lineup) => one.members.filter(({ id }) => !other.members.some((each) => each.id === id))
   const [left, joined] = [onlyIn(was, is), onlyIn(is, was)]
-  const [how, who] = left.length > 0 ? ['left', left] : [joined.length > 0 ? 'joined' : 'same', joined]
+  const [how, who] = left.length > 0 ? ['left', left] : [joined.length > 0 ? 'joined' : was.fence.value === 0n ? 'first' : 'same', joined]
   const words = { fence: fenceLabel(is.fence), members: is.members.map(({ name }) => name).join(', '), howKey: `change.${how}`, names: listed(who), count: who.length }
   const first = is.members[0]?.id
   return [

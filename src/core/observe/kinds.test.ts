@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import type { ClusterMoment } from '../observation'
-import { NOW } from './cluster.fixture'
+import type { ClusterMoment, GroupObservation } from '../observation'
+import { answered, NOW } from './cluster.fixture'
 import { derive, eventsBetween, samplesOf, say, timelineOf } from './index'
 import { leaderless, ordered, type Ordered } from './kinds.fixture'
 
@@ -29,6 +29,18 @@ describe('a chain or a star', () => {
     ['an old head returns', { ...WITHOUT_HEAD, unaware: ['n1'] }, 'at-risk', 1, '', 'n1 has yet to join.'],
   ])('%s', (_, scene, state, canLose, issues, words) => {
     expect(told(ordered(scene))).toEqual([state, canLose, issues, expect.stringContaining(words)])
+  })
+
+  /** n1 says something else of the group with the data. */
+  const amended = (moment: ClusterMoment, words: Partial<GroupObservation>): ClusterMoment =>
+    ({ ...moment, observations: moment.observations.map((each) => ({ ...each, groups: each.groups.map((group) => (each.nodeId === 'n1' && group.route ? { ...group, ...words } : group)) })) })
+
+  test('a primary that has restarted takes no writes yet', () => expect(told(amended(ordered(), { role: 'candidate' }))[0]).toBe('no-quorum'))
+
+  test('a member that is left out may cut its log; one that belongs may not', () => {
+    const logOf = (last: number) => answered('n1', { last, committed: last, keptAfter: 1 }).groups.map(({ log }) => ({ log }))[0] ?? {}
+    const issuesIn = (scene: Ordered) => derive(amended(ordered(scene), logOf(40)), NOW, undefined, [amended(ordered(), logOf(100))]).issues.map(({ code }) => code)
+    expect([issuesIn(WITHOUT_HEAD), issuesIn({})]).toEqual([[], ['data-lost']])
   })
 
   test('each member has its place, and lags behind its sender', () => {

@@ -25,7 +25,9 @@ export interface KnownData {
 
 const indexOf = (position: LogObservation['last']): bigint | null => (isUnknown(position) ? null : position.value)
 
-function furthest(before: Word | undefined, { log }: GroupObservation): Word | undefined {
+function furthest(before: Word | undefined, { log, route, role }: GroupObservation): Word | undefined {
+  // A member that is left out cuts its log back to what it knows to be committed, which is little after a restart.
+  if (route !== undefined && role === 'learner') return before && { ...before, durable: 0n }
   const [committed, persisted] = [indexOf(log.committed), indexOf(log.persisted)]
   if (log.keptAfter === undefined || committed === null) return before
   const onDisk = persisted === null ? 0n : persisted < committed ? persisted : committed

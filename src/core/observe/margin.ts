@@ -54,8 +54,9 @@ function spareWithout(survey: Survey, gone: readonly string[]): number {
 export function stateOf(survey: Survey, earlier: { readonly everLed: boolean }): MemberState {
   const { voters, rule, quorum, deciders } = survey
   if (voters.length === 0) return 'unknown'
-  // The members of a lineup name their first from the start: only the configuration group tells that the cluster is new.
-  if (deciders !== null && !hasBeenLed(deciders.moment) && !voters.some((voice) => isKnownDown(voice, true))) return 'starting'
+  // The members of a lineup name their first before any configuration is decided.
+  const isNew = survey.lineup?.fence.value === 0n || (deciders !== null && !hasBeenLed(deciders.moment))
+  if (isNew && !voters.some((voice) => isKnownDown(voice, true))) return 'starting'
   if (quorum) return isWhole(survey) && faultyAtLeast(accusationsOf(survey), agreeingIn(survey)) === 0 && survey.lost.size === 0 ? 'quorate' : 'at-risk'
   if (voters.every((voice) => !voice.stale && voice.observation?.reachability === 'stopped')) return 'stopped'
   if (voters.every((voice) => voice.stale)) return 'unknown'

@@ -236,6 +236,7 @@ export const SENTENCES = {
   'event.configuration': ['fence', 'members', 'howKey'],
   'change.left': ['names'],
   'change.joined': ['names'],
+  'change.first': [],
   'change.same': [],
   'event.writes-waited': ['forMs'],
   'event.merged': [],

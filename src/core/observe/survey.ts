@@ -235,7 +235,9 @@ function leaderlessReign(voters: readonly Voice[], needed: number, partition: Pa
 function reignAlong(lineup: Lineup, voters: readonly Voice[], silentAfterMs: number): Reign {
   const leaderId = lineup.members[0]?.id ?? null
   const isMissed = (voice: Voice): boolean => senderOf(lineup, voice)?.group?.peers.some(({ id, lag }) => id === voice.id && knownOr(lag.silentForMs, 0) > silentAfterMs) === true
-  return { leaderId, fence: lineup.fence, agreeing: new Set(voters.filter((voice) => voice.group?.leaderId === leaderId && !isMissed(voice)).map(({ id }) => id)), denied: false }
+  // A first member that has restarted is a candidate until it gets a new configuration.
+  const agreeing = voters.filter((voice) => voice.group?.leaderId === leaderId && voice.group.role !== 'candidate' && !isMissed(voice))
+  return { leaderId, fence: lineup.fence, agreeing: new Set(agreeing.map(({ id }) => id)), denied: false }
 }
 
 function reignOf(voters: readonly Voice[], byId: ReadonlyMap<string, Voice>, rule: QuorumRule): Reign | null {

@@ -235,6 +235,7 @@ export const ENGLISH = {
   'event.configuration': 'Configuration {fence}: {members}. {howKey}',
   'change.left': '{names} was left out. | {names} were left out.',
   'change.joined': '{names} joined.',
+  'change.first': 'The cluster begins.',
   'change.same': 'The same members go on.',
   'event.writes-waited': 'Writes waited for {forMs}.',
   'event.merged': 'No key has siblings any more.',

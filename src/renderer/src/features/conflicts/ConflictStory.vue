@@ -75,7 +75,7 @@ const cut = computed(() => incidents.of(props.clusterId).find(({ cause, sinceMs,
 .drawing, .lanes { display: flex; flex: 1; flex-direction: column; height: 100%; font-size: var(--text-s); }
 .why { padding-bottom: var(--space-1); color: var(--state-lost); text-align: center; }
 .lanes { position: relative; margin-left: 36px; padding-bottom: 16px; }
-.lane { position: relative; display: flex; flex: 1 0 44px; align-items: center; background: linear-gradient(var(--line-strong) 0 0) center / 100% 1px no-repeat; }
+.lane { position: relative; display: flex; flex: 1 0 38px; align-items: center; background: linear-gradient(var(--line-strong) 0 0) center / 100% 1px no-repeat; }
 .name { margin-left: -36px; }
 .cut, .met { position: absolute; inset-block: 0; }
 .cut { background: var(--state-lost-soft); }
