@@ -27,6 +27,7 @@ export default {
   'waits.last': '已知只有 {names} 持有全部写入。',
   'waits.quorums': '写入需要 {voters} 个成员中的 {write} 个，读取需要 {read} 个，但请求只能到达 {agreeing} 个。',
   'store.on-one-disk': '{count} 个已确认的更新只存在于一块磁盘上。',
+  'store.stranded': '最后一次应答时，有 {count} 个已确认的更新只在 {names} 上。',
   'store.conflicts': '{count} 个键有并存版本待合并。',
   'margin.votes.more': '还可失去 {canLose} 个：成员名单须由 {voters} 个中的 {needed} 个同意。',
   'margin.votes.none': '再失去一个就会停止写入：成员名单须由 {voters} 个中的 {needed} 个同意。',

@@ -8,7 +8,7 @@ import { cutOff, PARTITION } from './link-issues'
 import { lacksMajority } from './margin'
 import { about, fenceParameters, sentence } from './sentence'
 import { beginningsOf, reignKey, type Beginnings } from './since'
-import { conflictsIn, storeNews, tooFewFor, whoTakesWrites } from './store'
+import { conflictsIn, storeNews, strandedUpdates, tooFewFor, whoTakesWrites } from './store'
 import { nameOf, type Survey, type Voice } from './survey'
 import type { GroupDerivation, HealthIssue, IssueCode, MemberState, Need, QuorumMargin, Sentence } from './types'
 
@@ -128,6 +128,7 @@ function whatIsWrong(findings: Findings): Sentence[] {
     ...(isNews ? [issue.sentence] : []),
     ...cutBesides(findings, trouble),
     ...marginInWords(findings, trouble),
+    ...strandedUpdates(survey, findings.earlier.vitals.answers),
     ...storeNews(survey, trouble === null),
     // Voters that share a host or a zone are lost together, which their number does not tell.
     ...(canLose > 0 && critical.length > 0 ? [sentence(`margin.places.${critical.length === 1 ? 'one' : 'any'}`, { places: critical.join(', ') })] : []),

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { ClusterMoment, GroupObservation } from '../observation'
-import { answered, NOW } from './cluster.fixture'
+import { answered, NOW, silent } from './cluster.fixture'
 import { derive, eventsBetween, samplesOf, say, timelineOf } from './index'
 import { leaderless, ordered, type Ordered } from './kinds.fixture'
 
@@ -86,6 +86,15 @@ describe('without a leader', () => {
     expect(store?.onOneDisk.at(-1)?.updates).toEqual({ unknown: 'unreachable' })
     expect(store?.pairs.filter(({ from }) => from === 'n1').map(({ isHeard }) => isHeard)).toEqual([true, false])
     expect(store?.heldUp).toEqual({ by: ['n3'], updates: 5 })
+  })
+
+  test('what a member held alone is still told after its death', () => {
+    expect(say(derive(leaderless(1, 1, { down: ['n3'] }), NOW, undefined, [leaderless(1, 1, {}, ALONE)]).sentence)).toContain('When last heard, n3 alone held 27 acknowledged updates.')
+  })
+
+  test('after a disk is lost, nobody knows what is on one disk only', () => {
+    const moment = leaderless(2, 2)
+    expect(derive({ ...moment, observations: [...moment.observations.slice(0, 2), silent('n3', 'damaged')] }, NOW).store?.onOneDisk[0]?.updates).toEqual({ unknown: 'not-reported' })
   })
 
   test('history keeps what was on one disk, and when siblings came and went', () => {

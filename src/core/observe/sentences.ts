@@ -35,6 +35,7 @@ export const SENTENCES = {
   'waits.last': ['names'],
   'waits.quorums': ['write', 'voters', 'read', 'agreeing'],
   'store.on-one-disk': ['count'],
+  'store.stranded': ['names', 'count'],
   'store.conflicts': ['count'],
   'margin.votes.more': ['canLose', 'needed', 'voters'],
   'margin.votes.none': ['needed', 'voters'],

@@ -1,9 +1,9 @@
 /** Groups without a leader: who lacks whose updates, what a lost disk would cost, and what waits for a person. */
-import { knownOr, unknown } from '../observation'
+import { knownOr, unknown, type NodeObservation } from '../observation'
 import { isCutBetween, sidesOf } from './link-issues'
 import { agreeingIn } from './margin'
 import { about, sentence } from './sentence'
-import type { Survey, Voice } from './survey'
+import { mainGroup, type Survey, type Voice } from './survey'
 import type { PairLag, Sentence, StoreDerivation } from './types'
 
 type Rule = Pick<StoreDerivation, 'read' | 'write'>
@@ -14,7 +14,9 @@ const hears = (survey: Survey, id: string, other: string): boolean => survey.byI
 
 function pairOf(survey: Survey, from: Voice, to: Voice): PairLag {
   const none = untold(from)
-  const { entries = none, bytes = none, seconds = none, silentForMs = none } = from.group?.peers.find(({ id }) => id === to.id)?.lag ?? {}
+  // Nobody has counted what a member lacks that lost its disk.
+  const told = to.group?.refill === undefined ? from.group?.peers.find(({ id }) => id === to.id)?.lag : undefined
+  const { entries = none, bytes = none, seconds = none, silentForMs = none } = told ?? {}
   return { from: from.id, to: to.id, entries, bytes, seconds, silentForMs, isHeard: hears(survey, from.id, to.id) && knownOr(silentForMs, 0) <= survey.thresholds.staleAfterMs }
 }
 
@@ -31,10 +33,12 @@ export const conflictsIn = ({ voters }: Survey): number => voters.reduce((most, 
 
 export function storeOf(survey: Survey, { read, write }: Rule): StoreDerivation {
   const { voters } = survey
+  // Members count on copies that went with a disk.
+  const hasLostDisk = voters.some(({ group, observation }) => group?.refill !== undefined || observation?.reachability === 'damaged')
   return {
     read, write, conflicts: conflictsIn(survey), heldUp: heldUpIn(survey),
     pairs: voters.flatMap((from) => voters.filter((to) => to !== from).map((to) => pairOf(survey, from, to))),
-    onOneDisk: voters.map((voice) => ({ nodeId: voice.id, ...(voice.group?.store?.onlyHere ?? { updates: untold(voice), oldestForMs: untold(voice) }) })),
+    onOneDisk: voters.map((voice) => ({ nodeId: voice.id, ...((hasLostDisk ? null : voice.group?.store?.onlyHere) ?? { updates: untold(voice), oldestForMs: untold(voice) }) })),
   }
 }
 
@@ -47,6 +51,16 @@ export function whoTakesWrites(survey: Survey, rule: Rule): Sentence {
 }
 
 export const tooFewFor = (survey: Survey, rule: Rule): Sentence => sentence('waits.quorums', { ...rule, agreeing: agreeingIn(survey).size, voters: survey.voters.length })
+
+/** What members that no longer answer held alone at their last answer. */
+export function strandedUpdates({ voters }: Survey, lastAnswers: ReadonlyMap<string, NodeObservation>): Sentence[] {
+  const holders = voters.flatMap(({ id, name, answering }) => {
+    const said = answering ? undefined : lastAnswers.get(id)
+    const updates = knownOr((said && mainGroup(said)?.store?.onlyHere.updates) ?? 0, 0)
+    return updates > 0 ? [{ name, updates }] : []
+  })
+  return holders.length === 0 ? [] : [about('store.stranded', holders, { count: holders.reduce((sum, { updates }) => sum + updates, 0) })]
+}
 
 /** While all is well, updates are on one disk only for an instant, which is not worth a sentence. */
 export function storeNews(survey: Survey, isWhole: boolean): Sentence[] {
