@@ -283,3 +283,12 @@ test('a port in use is said so', async () => {
   })
   expect(await second.start()).toMatchObject({ ok: false, error: { code: 'port-in-use' } })
 })
+
+test('groups share a link, and each frame arrives with the number of its group', async () => {
+  const all = await members(2)
+  const heard: string[] = []
+  const [one] = await Promise.all([node('n1', all), node('n2', all, { onFrame: (_from, frame, group) => heard.push(`${group}:${Buffer.from(frame).toString()}`) })])
+  await connected(one, 'n2')
+  for (const group of [0, 1, 300]) one.transport.of(group).send('n2', Buffer.from('hello'))
+  await vi.waitFor(() => { expect(heard).toEqual(['0:hello', '1:hello', '300:hello']) })
+})

@@ -12,4 +12,4 @@ const ORDERED = {
 } as const
 
 export const PRIMARY_BACKUP = { ...ORDERED, title: 'Primary-backup' } as const satisfies ProtocolDescription
-export const CHAIN = { ...ORDERED, title: 'Chain' } as const satisfies ProtocolDescription
+export const CHAIN = { ...ORDERED, title: 'Chain', route: 'line' } as const satisfies ProtocolDescription

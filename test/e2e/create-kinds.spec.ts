@@ -1,0 +1,25 @@
+/** The form for seven kinds, and the Lab of a chain with witnesses. */
+import { expect, test } from './support'
+import { accessibilityOf, goToLab, inBothThemes, sentence } from './support/story'
+
+test('the form says what each choice tolerates, and a chain with witnesses can lose two', async ({ quorate: { page } }) => {
+  test.setTimeout(180_000)
+  const choose = (group: string, name: string) => page.getByRole('radiogroup', { name: group }).getByRole('radio', { name, exact: true }).click()
+  await choose('Protocol', 'Quorum')
+  await choose('Read quorum (R)', '1')
+  await expect(page.getByText('R + W is not above 3')).toBeVisible()
+  expect((await accessibilityOf(page)).violations).toEqual([])
+  await inBothThemes(page, 'create-quorum')
+  await choose('Protocol', 'Chain')
+  await expect(page.getByText('One may fail.')).toBeVisible()
+  await choose('Witnesses', '2')
+  await expect(page.getByText('2 may fail, one after the other.')).toBeVisible()
+  await inBothThemes(page, 'create-chain')
+  await page.getByRole('button', { name: 'Start a local 5-node cluster' }).click()
+  await expect(sentence(page)).toContainText(/can lose 2 more/i, { timeout: 60_000 })
+  await goToLab(page, 'Options')
+  await page.getByRole('button', { name: 'Add a node…' }).click()
+  await expect(page.getByRole('alertdialog')).toContainText('6 voters')
+  await expect(page.getByRole('alertdialog').getByRole('radio')).toHaveText(['Voter', 'Witness'])
+  await inBothThemes(page, 'create-chain-add')
+})
