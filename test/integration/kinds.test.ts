@@ -117,6 +117,17 @@ test.each(kinds('chain', 'primary-backup'))('%s: a member that lost its votes is
   await agreed(2)
 })
 
+test.each(kinds('chain', 'primary-backup'))('%s: the last member goes on alone once the others are given up', async (protocol) => {
+  const { client, clusterId, data, act, lineup } = await stage({ protocol })
+  const before = await written(data, 20)
+  await lineup(3)
+  await Promise.all([act('n1', 'kill'), act('n2', 'kill')])
+  await untilState(client, clusterId, 'no-quorum')
+  expect(value(await client.call('sandbox.recover', { clusterId, name: 'Story' }, { timeoutMs: 2 * PATIENCE_MS }))).toEqual({ nodeId: 'n3' })
+  await expectKept([before, await written(data, 20, 'after')])
+  expect((await stateOf(client, clusterId)).nodes).toHaveLength(1)
+})
+
 test.runIf(process.env['KINDS'] === 'all').each(kinds('chain', 'primary-backup'))('%s under load: members and witnesses are added, replaced and restarted in turn', async (protocol) => {
   const { client, clusterId, data, whole, change, ended, agreed } = await stage({ protocol, witnesses: 2 })
   const writers = await startWriters(data, 2)

@@ -97,7 +97,8 @@ export class Observer {
     const { groups, clients } = this.observed
     const { driver, wal } = groups.main
     const { proposals, reads, entriesApplied, tentative, snapshots, peers } = driver.statistics()
-    const { stateHash, lastTerm, highestTerm } = driver.status()
+    const { stateHash, highestTerm } = driver.status()
+    const { lastTerm } = (groups.get(GROUP.configuration) ?? groups.main).driver.machine.status()
     const disk = wal.statistics()
     const measured = { fsyncP50Ms: disk.flushP50Ms, fsyncP99Ms: disk.flushP99Ms, recordsPerFsync: disk.recordsPerFlush }
     return {

@@ -8,7 +8,7 @@ import type { TcpTransport } from '../tcp'
 import type { OpenedWal } from '../wal'
 import { GROUP, type Groups } from './groups'
 import type { Logs } from './logs'
-import { claimOf, limitsOf } from './protocol'
+import { claimOf, forcedMembersOf, limitsOf } from './protocol'
 
 interface Parts extends Pick<DriverOptions, 'onEvent' | 'onStopped'> {
   readonly start: NodeStart
@@ -44,7 +44,10 @@ export function openGroups(groups: Groups, { start, logs, transport, data, ...li
     groups.add(GROUP.data, { driver: opened.value, runner: opened.value, wal: dataLog.wal })
   }
   if (configurationLog) {
-    const opened = ConfigurationGroup.open({ ...shared(GROUP.configuration, configurationLog), members, keys: [KEY], told: (_key, told) => { groups.get(GROUP.data)?.driver.told(told) } })
+    const opened = ConfigurationGroup.open({
+      ...shared(GROUP.configuration, configurationLog), members, forcedMembers: forcedMembersOf(start),
+      keys: [KEY], told: (_key, told) => { groups.get(GROUP.data)?.driver.told(told) },
+    })
     if (!opened.ok) return opened
     configuration = opened.value
     groups.add(GROUP.configuration, { driver: configuration.driver, runner: configuration, wal: configurationLog.wal })

@@ -5,7 +5,7 @@ import type { MemberClaim } from '../../core/observation'
 import { paxosOptionsOf, paxosProtocol } from '../../core/paxos'
 import { liarProtocol, type LiarMachine, type PbftOptions } from '../../core/pbft'
 import type { ProtocolOptions } from '../../core/protocols'
-import { raftOptionsOf, raftProtocol } from '../../core/raft'
+import { raftOptionsOf, raftProtocol, type RaftOptions } from '../../core/raft'
 import { orderedProtocol } from '../../core/replication/ordered'
 import { multiPrimaryOptionsOf, multiPrimaryProtocol } from '../../core/replication/multi-primary'
 import { quorumOptionsOf, quorumProtocol } from '../../core/replication/quorum'
@@ -48,11 +48,14 @@ const MACHINES: Readonly<Record<ProtocolName, (start: NodeStart) => Result<Chose
 
 export const protocolOf = (start: NodeStart): Result<ChosenProtocol, 'bad-start'> => MACHINES[start.protocol](start)
 
-function raftOf({ nodeId, options, forced, restartedTerm }: NodeStart): Result<ChosenProtocol, 'bad-start'> {
-  // The only voter at first; the others learn from it, and vote again.
-  const members = forced?.members.map((member) => claimOf({ ...member, member: member.nodeId === nodeId ? 'voter' : 'learner' })) ?? []
-  const forcedMembers = forced === null ? null : { members, lastIndex: forced.lastIndex, acceptDataLoss: true as const }
-  return ok({ protocol: raftProtocol({ ...raftOptionsOf(options), forcedMembers, restartedTerm: restartedTerm ?? null }), behave: honest })
+/** This node is the only voter at first; the others learn from it, and vote again. */
+export const forcedMembersOf = ({ nodeId, forced }: NodeStart): RaftOptions['forcedMembers'] => forced && {
+  members: forced.members.map((member) => claimOf({ ...member, member: member.nodeId === nodeId ? 'voter' : 'learner' })), lastIndex: forced.lastIndex, acceptDataLoss: true,
+}
+
+function raftOf(start: NodeStart): Result<ChosenProtocol, 'bad-start'> {
+  const { options, restartedTerm } = start
+  return ok({ protocol: raftProtocol({ ...raftOptionsOf(options), forcedMembers: forcedMembersOf(start), restartedTerm: restartedTerm ?? null }), behave: honest })
 }
 
 function paxosOf({ options, forced, restartedTerm }: NodeStart): Result<ChosenProtocol, 'bad-start'> {

@@ -4,13 +4,15 @@
  */
 import { ok, toHex, type Result } from '../../core/base'
 import type { GroupObservation } from '../../core/observation'
-import { raftProtocol } from '../../core/raft'
+import { raftProtocol, type RaftOptions } from '../../core/raft'
 import { decodeReply, encodeCommand, encodeQuery, ReplicatedMachine, type Query, type Reply } from '../../core/statemachine'
 import { Driver } from './driver'
 import type { DriverLimits } from './limits'
 import type { DriverOptions } from './types'
 
 export interface ConfigurationGroupOptions extends Omit<DriverOptions, 'protocol' | 'stateMachine' | 'groupId' | 'levels' | 'onApply' | 'onRestored'> {
+  /** Only in a recovery that an operator asked for. */
+  readonly forcedMembers?: RaftOptions['forcedMembers']
   /** The keys of the groups that this member is told of. */
   readonly keys: readonly string[]
   /** Called from `flush` after each decision, also after a restart. The value may be out of date, or the same as before. */
@@ -43,7 +45,7 @@ export class ConfigurationGroup {
   /** All voters keep the configurations and may lead, also the witnesses of the cluster. */
   static open(options: ConfigurationGroupOptions): Result<ConfigurationGroup, 'corrupt'> {
     const opened = Driver.open({
-      ...options, groupId: 'configuration', protocol: raftProtocol({ forwardProposals: true, followerReads: true }), stateMachine: new ReplicatedMachine(),
+      ...options, groupId: 'configuration', protocol: raftProtocol({ forwardProposals: true, followerReads: true, forcedMembers: options.forcedMembers ?? null }), stateMachine: new ReplicatedMachine(),
       members: options.members.map(({ witness: _, ...member }) => member), limits: { ...LIMITS, ...options.limits },
     })
     return opened.ok ? ok(new ConfigurationGroup(opened.value, options)) : opened

@@ -5,7 +5,6 @@ const { snapshotAfterEntries, inflightBytesMax } = LEADER_OPTIONS
 const ORDERED = {
   sizes: [1, 3, 5, 7], mayLie: false, configurationGroup: true, easyRatePerSecond: 200, members: ['voter', 'witness'], epoch: 'configuration', roles: {},
   unsupported: {
-    'recover': { message: 'Only the configuration group says who belongs to this cluster.', hint: 'Bring members back until enough answer.' },
     'restart-terms': { message: 'The epochs of a configuration cannot be used up.', hint: 'Bring members back until enough answer.' },
   },
   options: { snapshotAfterEntries, inflightBytesMax },

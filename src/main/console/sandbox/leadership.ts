@@ -23,9 +23,9 @@ function leadersFirst(observations: readonly NodeObservation[]): NodeObservation
 /** Whoever says that it leads in the highest epoch comes first. */
 export const leadershipOrder = (observations: readonly NodeObservation[]): readonly string[] => leadersFirst(observations).map(({ nodeId }) => nodeId)
 
-/** The end of a member's log by its own word: the term of its last entry, and where that lies. */
+/** The end of the log that says who belongs, by the member's own word: the term of its last entry, and where that lies. */
 function logEnd(observation: NodeObservation): readonly [bigint, bigint] {
-  const last = groupOf(observation)?.log.last
+  const last = (observation.groups.find(({ purpose }) => purpose === 'configuration') ?? groupOf(observation))?.log.last
   const { lastTerm } = observation.extras
   return [typeof lastTerm === 'number' || typeof lastTerm === 'bigint' ? BigInt(lastTerm) : -1n, last === undefined || isUnknown(last) ? -1n : last.value]
 }

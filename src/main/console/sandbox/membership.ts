@@ -4,7 +4,7 @@ import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import { MEMBER_KINDS } from '../../../core/machine'
 import { derive } from '../../../core/observe'
-import { PROTOCOLS, supported } from '../../../core/protocols'
+import { hasConfigurationGroup, PROTOCOLS, supported } from '../../../core/protocols'
 import { sandboxNodeId } from '../../../contract/fields'
 import type { SandboxMemberChange } from '../../../contract/sandbox'
 import type { Work } from '../operations'
@@ -64,7 +64,7 @@ async function mayDecide(cluster: Cluster): Promise<Result<null, MemberCode>> {
 }
 
 const bringBack = ({ protocol }: Cluster): string =>
-  `Bring members back until a majority answers.${supported(protocol, 'recover').ok ? ' If they are lost for good, `quorate cluster recover NAME --accept-loss` goes on with what is left.' : ''}`
+  `Bring members back until a majority answers${hasConfigurationGroup(protocol) ? ', with one that was not left out' : ''}.${supported(protocol, 'recover').ok ? ' If they are lost for good, `quorate cluster recover NAME --accept-loss` goes on with what is left.' : ''}`
 
 /** The group itself lets the new node in and the damaged one go, which takes a quorum without the damaged one: a process that does not run has no voice. */
 async function mayRefill(cluster: Cluster, nodeId: string): Promise<Result<null, MemberCode>> {

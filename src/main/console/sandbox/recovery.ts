@@ -5,7 +5,7 @@
 import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import { derive } from '../../../core/observe'
-import { supported } from '../../../core/protocols'
+import { hasConfigurationGroup, supported } from '../../../core/protocols'
 import { AGENT_LIMITS } from '../../../contract/agent'
 import type { Cluster } from './cluster'
 import { fullestFirst, leadershipOrder, membersByLeader } from './leadership'
@@ -29,7 +29,8 @@ export async function recoverCluster(cluster: Cluster): Promise<Result<Recovered
   // An earlier console may have ended once the survivor had been told.
   if (cluster.lost.length > 0 && (await isLedWithout(cluster, cluster.lost))) return forget(cluster)
   const moment = await cluster.observeAnew()
-  if (derive(moment, moment.atMs).state !== 'no-quorum') {
+  const { state, configuration } = derive(moment, moment.atMs)
+  if (state !== 'no-quorum') {
     return fail('still-quorate', 'It is not certain that the majority is lost: enough members answer, or too little is known.', 'Change its members in the ordinary way, or look again in a moment.')
   }
   // A witness keeps no data and cannot become a member that does: it is given up with the lost, and another added afterwards.
@@ -38,6 +39,9 @@ export async function recoverCluster(cluster: Cluster): Promise<Result<Recovered
   // A learner may hold what no voter that is left has.
   const [survivor] = fullestFirst(answering)
   if (survivor === undefined) return fail('no-leader', 'No member answers that could go on.', 'Start one of them first.')
+  if (configuration && !answering.some(({ nodeId }) => configuration.members.includes(nodeId))) {
+    return fail('no-leader', 'The members that answer were left out, and cannot go on by themselves.', `Bring back ${configuration.members.join(' or ')}. Eventual reads still show what the others hold.`)
+  }
   const lost = cluster.file.nodes.map(({ nodeId }) => nodeId).filter((nodeId) => !answering.some((each) => each.nodeId === nodeId))
   // With their old members they could elect another leader, if a later console started them.
   const written = await cluster.giveUp(lost)
@@ -75,6 +79,8 @@ async function goOnWith(cluster: Cluster, nodeId: string, lastIndex: number, sta
 
 /** Soon somebody leads whose members are others than `lost`. */
 async function isLedWithout(cluster: Cluster, lost: readonly string[]): Promise<boolean> {
+  // There the voters were forced, and the data group lets the lost members go in the ordinary way.
+  if (hasConfigurationGroup(cluster.protocol)) return (await cluster.control({ kind: 'change-members', mode: 'auto', changes: lost.map((id) => ({ kind: 'remove', id })) })).ok
   const endMs = performance.now() + AGENT_LIMITS.controlTimeoutMs
   while (performance.now() < endMs && cluster.file.nodes.some(({ nodeId }) => !lost.includes(nodeId) && cluster.node(nodeId)?.state === 'running')) {
     const members = membersByLeader(cluster.moment().observations)
