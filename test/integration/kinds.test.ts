@@ -5,6 +5,7 @@ import { expect, test } from 'vitest'
 import type { NewCluster, SandboxMemberChange } from '../../src/contract/sandbox'
 import { ok, present, utf8Encode } from '../../src/core/base'
 import { SessionPositions, type ProtocolName } from '../../src/core/machine'
+import { hasConfigurationGroup } from '../../src/core/protocols'
 import { untilEnded } from '../../src/main/cli/sandbox'
 import { childProcesses, type ForkAgent } from '../../src/main/console/hosts'
 import { atLevel, operate, operateOnce, query } from '../../src/runtime/client'
@@ -21,7 +22,7 @@ const kinds = (...both: ProtocolName[]): ProtocolName[] => (process.env['KINDS']
 /** Members wait 1.5 s for each other: one that a busy machine has left out would spoil a story about who dies. */
 const forkAgent: ForkAgent = async (name) => {
   const forked = value(await childProcesses({ agentEntry: built.agentEntry, log: console })(name))
-  return ok({ ...forked, post: (message) => forked.post(message.kind === 'start-node' ? { ...message, timing: { ...message.timing, electionTicks: 100 } } : message) })
+  return ok({ ...forked, post: (message) => forked.post(message.kind === 'start-node' && hasConfigurationGroup(message.protocol) ? { ...message, timing: { ...message.timing, electionTicks: 100 } } : message) })
 }
 
 async function stage(wanted: Partial<NewCluster>) {

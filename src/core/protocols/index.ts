@@ -21,7 +21,7 @@ export const OPTION_NAMES = Object.keys(OPTIONS) as readonly OptionName[]
 /** Values of options; an option that is left out has its default. */
 export type ProtocolOptions = Partial<ValuesOf<typeof ALL>>
 
-export const optionNames = (protocol: ProtocolName): readonly OptionName[] => OPTION_NAMES.filter((name) => name in PROTOCOLS[protocol].options)
+export const optionNames = (protocol: ProtocolName): readonly OptionName[] => Object.keys(PROTOCOLS[protocol].options) as OptionName[]
 
 export const optionOf = (protocol: ProtocolName, name: OptionName): OptionDescription => PROTOCOLS[protocol].options[name] ?? OPTIONS[name]
 

@@ -45,7 +45,7 @@ test('who is preferred first has the highest priority, who is not named has none
 })
 
 test('an option that is a number sets the limit of its name; less of the log stays after a snapshot that is taken sooner', () => {
-  for (const [name, option] of Object.entries(OPTIONS)) if (option.kind === 'number') expect(DRIVER_LIMITS).toHaveProperty(name, option.default)
+  for (const [name, option] of Object.entries(OPTIONS)) if (option.kind === 'number' && option.unit !== 'members') expect(DRIVER_LIMITS).toHaveProperty(name, option.default)
   expect(limitsOf(optionsOf('raft', { snapshotAfterEntries: 500, inflightBytesMax: 65_536 }))).toEqual({ snapshotAfterEntries: 500, trailingEntriesMax: 50, inflightBytesMax: 65_536 })
   expect(limitsOf({ snapshotAfterEntries: 5_000_000 }).trailingEntriesMax).toBe(DRIVER_LIMITS.trailingEntriesMax)
   expect(limitsOf(optionsOf('pbft'))).toEqual({})

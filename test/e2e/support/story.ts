@@ -21,7 +21,7 @@ export const accessibilityOf = (page: Page) => new AxeBuilder({ page }).setLegac
 export async function inBothThemes(page: Page, name: string): Promise<void> {
   for (const scheme of ['light', 'dark'] as const) {
     await page.emulateMedia({ colorScheme: scheme })
-    await page.screenshot({ path: screenshotPath(`${name}-${scheme}`) })
+    await page.screenshot({ path: screenshotPath(`${name}-${scheme}`), animations: 'disabled' })
   }
 }
 
