@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import type { NewCluster, SandboxMemberChange } from '../../src/contract/sandbox'
 import { ok, present, utf8Encode } from '../../src/core/base'
 import { SessionPositions, type ProtocolName } from '../../src/core/machine'
-import { hasConfigurationGroup } from '../../src/core/protocols'
+import { hasConfigurationGroup, supported } from '../../src/core/protocols'
 import { untilEnded } from '../../src/main/cli/sandbox'
 import { childProcesses, type ForkAgent } from '../../src/main/console/hosts'
 import { atLevel, operate, operateOnce, query } from '../../src/runtime/client'
@@ -148,7 +148,7 @@ test.runIf(process.env['KINDS'] === 'all').each(kinds('chain', 'primary-backup')
   await agreed(4)
 })
 
-test.each(kinds('quorum', 'multi-primary'))('%s: a damaged member is refilled under its name, and options reach one member at a time', async (protocol) => {
+test.each(kinds('quorum', 'multi-primary'))('%s: a damaged member is refilled, and options reach one member at a time', async (protocol) => {
   const { client, clusterId, data, soon, lose, change, ended, agreed } = await stage({ protocol })
   const at = (member: string) => atLevel(data.cluster, { level: 'eventual', positions: new SessionPositions(), member })
   await until('a write', PATIENCE_MS, async () => 'reply' in await operateOnce(at('n1'), { kind: 'set-add', key: 'cart', value: utf8Encode('milk') }, soon()))
@@ -157,7 +157,7 @@ test.each(kinds('quorum', 'multi-primary'))('%s: a damaged member is refilled un
   await until('the change begins', PATIENCE_MS, async () => (await client.call('sandbox.setOptions', { clusterId, options: { snapshotAfterEntries: 500 } })).ok)
   await ended()
   await agreed(3)
-  expect(await query(at('n2'), { kind: 'elements', key: 'cart' }, soon())).toMatchObject({ reply: { elements: [expect.anything()] } })
+  expect(await query(at(supported(protocol, 'change-members').ok ? 'n4' : 'n2'), { kind: 'elements', key: 'cart' }, soon())).toMatchObject({ reply: { elements: [expect.anything()] } })
   expect(await client.call('sandbox.transfer', { clusterId, to: null })).toMatchObject({ error: { code: 'protocol-unsupported' } })
 })
 

@@ -145,13 +145,13 @@ function assemble({ start, credentials, chosen, logs, groups, host, log }: Parts
     transport.setMembers(addresses)
   }
   const changed = rateLimited(() => { host.send({ kind: 'changed' }) })
-  const onEvent = (event: MachineEvent): void => {
+  const onEvent = (event: MachineEvent, group: number): void => {
     if (event.kind === 'misbehaviour') {
       // A liar's own machine, which is honest, finds out about itself.
       if (event.nodeId !== start.nodeId) accusations.add(event.nodeId, event.what, event.proof)
     }
     else if (event.kind === 'members-changed') readdress()
-    else if (event.kind === 'forgot') losses.splice(0, 1, lossOf(event))
+    else if (event.kind === 'forgot') losses.splice(0, 1, lossOf(event, group))
     else if (event.kind === 'removed') log.info('This node is no member of its group any more.')
     changed()
   }
@@ -185,8 +185,8 @@ function assemble({ start, credentials, chosen, logs, groups, host, log }: Parts
 const levelsOf = ({ protocol, clusterId }: NodeStart, { recoveries }: NodeHost): Pick<DriverOptions, 'levels'> =>
   (PROTOCOLS[protocol].mayLie ? {} : { levels: { lineage: () => lineageOf(clusterId, recoveries()), nowMs } })
 
-const lossOf = ({ index, lastIndex }: Extract<MachineEvent, { kind: 'forgot' }>): Alarm => ({
-  code: 'data-lost', text: `Its log ended at entry ${lastIndex} although it had acknowledged entry ${index}: its folder is an older copy, or data was lost. Replace this member.`,
+const lossOf = ({ index, lastIndex }: Extract<MachineEvent, { kind: 'forgot' }>, group: number): Alarm => ({
+  code: 'data-lost', text: `Its log${group === GROUP.configuration ? ' of the configuration group' : ''} ended at entry ${lastIndex} although it had acknowledged entry ${index}: its folder is an older copy, or data was lost. Replace this member.`,
 })
 
 function stateMachineOf({ options }: NodeStart, { commands }: ChosenProtocol): StateMachine {

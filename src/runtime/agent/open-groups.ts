@@ -1,5 +1,6 @@
 /** Opens the groups of a node on their logs, and connects the data group with the configuration group. */
 import { ok, type Result } from '../../core/base'
+import type { MachineEvent } from '../../core/machine'
 import { hasConfigurationGroup } from '../../core/protocols'
 import type { NodeStart } from '../../contract/agent'
 import { ConfigurationGroup, Driver, type DriverOptions } from '../driver'
@@ -10,7 +11,8 @@ import { GROUP, type Groups } from './groups'
 import type { Logs } from './logs'
 import { claimOf, forcedMembersOf, limitsOf } from './protocol'
 
-interface Parts extends Pick<DriverOptions, 'onEvent' | 'onStopped'> {
+interface Parts extends Pick<DriverOptions, 'onStopped'> {
+  readonly onEvent: (event: MachineEvent, group: number) => void
   readonly start: NodeStart
   readonly logs: Logs
   readonly transport: TcpTransport
@@ -20,7 +22,7 @@ interface Parts extends Pick<DriverOptions, 'onEvent' | 'onStopped'> {
 /** The key of the data group in the configuration group. */
 const KEY = `group/${GROUP.data}`
 
-export function openGroups(groups: Groups, { start, logs, transport, data, ...listeners }: Parts): Result<undefined, 'corrupt'> {
+export function openGroups(groups: Groups, { start, logs, transport, data, onEvent, ...listeners }: Parts): Result<undefined, 'corrupt'> {
   const members = start.members.map(claimOf)
   const shared = (number: number, { wal, recovered }: OpenedWal) => {
     const endTurn = (): void => {
@@ -30,7 +32,10 @@ export function openGroups(groups: Groups, { start, logs, transport, data, ...li
       transport.flush()
       wal.flush()
     }
-    return { ...listeners, nodeId: start.nodeId, timing: start.timing, random: systemRandom, storage: wal, recovered, transport: transport.of(number), requestFlush: () => { setImmediate(endTurn) } }
+    return {
+      ...listeners, onEvent: (event: MachineEvent) => { onEvent(event, number) },
+      nodeId: start.nodeId, timing: start.timing, random: systemRandom, storage: wal, recovered, transport: transport.of(number), requestFlush: () => { setImmediate(endTurn) },
+    }
   }
   const [dataLog, configurationLog] = [logs.get(GROUP.data), logs.get(GROUP.configuration)]
   let configuration: ConfigurationGroup | null = null
