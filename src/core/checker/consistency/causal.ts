@@ -9,17 +9,20 @@ import { described } from '../linearizability/words'
 import { causalPastOf, happened, TOO_LARGE, type CausalPast } from './causal-past'
 import { accessesOf, fine, INITIAL, unclear, violated, Writers, type Access, type ConsistencyReport } from './report'
 
+/** A read of a value that nobody wrote, or whose write failed. */
+export function inventedRead(all: readonly Access[], writers: Writers, check: ConsistencyReport['check']): ConsistencyReport | null {
+  const found = all.find((access) => access.read !== undefined && access.read !== INITIAL && writers.of(access).length === 0)
+  return found === undefined ? null : violated(check, `${described(found.operation)}: nobody wrote that.`, [found.operation])
+}
+
 export function checkCausal(history: History, check: 'causal' | 'causal-convergence'): ConsistencyReport {
   const all = accessesOf(history)
   if (all === null) return unclear(check, 'The history has operations that are neither reads nor writes of whole values.')
   const writers = new Writers(all)
   const ambiguous = writers.ambiguous
   if (ambiguous !== undefined) return unclear(check, `Who wrote ${ambiguous.written ?? ''} cannot be told: it was written more than once.`)
-  for (const access of all) {
-    if (access.read !== undefined && access.read !== INITIAL && writers.of(access).length === 0) {
-      return violated(check, `${described(access.operation)}: nobody wrote that.`, [access.operation])
-    }
-  }
+  const invented = inventedRead(all, writers, check)
+  if (invented !== null) return invented
   const present = happened(all, writers)
   const past = causalPastOf(present, writers)
   if (past === null) return unclear(check, TOO_LARGE)

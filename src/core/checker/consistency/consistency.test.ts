@@ -355,3 +355,8 @@ describe('siblings', () => {
     expect(LEVELS.map((level) => judgeLevel(serial(...lines), level).verdict)).toEqual(LEVELS.map((_, i) => (i < broken ? 'violated' : 'ok')))
   })
 })
+
+test('no level lets a failed write be read, even for a moment', () => {
+  const history = serial([0, 'write', 'x', 1, 'fail'], [1, 'read', 'x', 1], [0, 'write', 'x', 2], [0, 'read', 'x', 2], [1, 'read', 'x', 2])
+  for (const level of ['strong', 'causal', 'read-your-writes', 'eventual'] as const) expect(judgeLevel(history, level).verdict).toBe('violated')
+})

@@ -1,7 +1,8 @@
 /** Eventual convergence: once nobody writes any more, all processes come to read the same value of each key, and one that was written. */
 import type { History } from '../history'
 import { described } from '../linearizability/words'
-import { accessesOf, fine, INITIAL, unclear, violated, type Access, type ConsistencyReport } from './report'
+import { inventedRead } from './causal'
+import { accessesOf, fine, unclear, violated, Writers, type Access, type ConsistencyReport } from './report'
 
 const CHECK = 'eventual-convergence'
 
@@ -9,6 +10,8 @@ const CHECK = 'eventual-convergence'
 export function checkConvergence(history: History): ConsistencyReport {
   const accesses = accessesOf(history)
   if (accesses === null) return unclear(CHECK, 'The history has operations that are neither reads nor writes of whole values.')
+  const invented = inventedRead(accesses, new Writers(accesses), CHECK)
+  if (invented !== null) return invented
   const keys = new Map<string, Access[]>()
   for (const access of accesses) {
     const known = keys.get(access.key)
@@ -23,8 +26,6 @@ export function checkConvergence(history: History): ConsistencyReport {
     const lastEnd = writes.reduce((latest, { operation: { outcome, invoked, completed } }) => Math.max(latest, outcome === 'unknown' ? invoked : completed), -1)
     const last = new Map(all.filter(({ read, operation }) => read !== undefined && operation.invoked > lastEnd).map((access) => [access.operation.process, access]))
     const [first, ...others] = last.values()
-    const unwritten = [...last.values()].find(({ read }) => read !== INITIAL && !writes.some(({ written }) => written === read))
-    if (unwritten !== undefined) return violated(CHECK, `${described(unwritten.operation)}: nobody wrote that.`, [unwritten.operation])
     const other = others.find(({ read }) => read !== first?.read)
     if (first === undefined || others.length === 0) doubt ??= `Key ${key} was not read by two processes after the last write of it.`
     else if (other !== undefined && pending === undefined) {
