@@ -30,6 +30,6 @@ export const under = (directory: string, pattern: RegExp = /./): readonly Projec
 
 /** Every specifier a module imports, exports from or loads, types included. */
 export function importsOf(text: string): string[] {
-  const found = text.matchAll(/(?:^|[\s;}])(?:import|export)\s+(?:[^'"`;()]*?\sfrom\s+)?['"]([^'"\n]+)['"]|\bimport\(\s*['"]([^'"\n]+)['"]\s*\)|@import\s+['"]([^'"\n]+)['"]/g)
+  const found = text.matchAll(/(?:^|[\s;}])(?:import|export)\s+(?:[^'"`;()]*?\sfrom\s+)?['"]([^'"\n]+)['"]|\bimport\(\s*['"]([^'"\n]+)['"]\s*\)|(?:@import\s+|<style [^>]*src=)['"]([^'"\n]+)['"]/g)
   return [...found].map((match) => match[1] ?? match[2] ?? match[3] ?? '')
 }

@@ -1,5 +1,4 @@
 /** The console service: every domain put together. Knows nothing of Electron; the same behind a window and behind `quorate serve`. */
-import { rmSync } from 'node:fs'
 import path from 'node:path'
 import * as v from 'valibot'
 import type { Result } from '../../core/base'
@@ -27,6 +26,7 @@ import { hostHandlers } from './host-handlers'
 import { takeUpNotices } from './left-notices'
 import { createLive, watchForSleep, type Live, type Settled, type SleepWatch } from './live'
 import type { Badge, ConsoleOptions } from './options'
+import { takeUpOldRecords } from './old-records'
 import type { Probes } from './probe'
 import { openProbes } from './probe-handlers'
 import { Recorder } from './recorder'
@@ -117,7 +117,7 @@ export class ConsoleService {
     const list = this.document('clusters.json', registrySchema, { version: 2, clusters: [] }, 'notice.clusters-set-aside')
     this.fresh = list.isNew
     this.registry = createRegistry(list, () => this.lists.publish(this.registry.list()))
-    this.takeUpOldRecords()
+    takeUpOldRecords(this.document('engines.json', oldRecordsSchema, { engines: [] }, 'notice.engines-set-aside'), this.directory.file('engines.json'), this.registry)
     this.recorder = new Recorder({
       options, directory: directory.path, notices: this.notices, settings: () => this.settings.get(), thresholds: (clusterId) => this.thresholds(clusterId),
       members: (clusterId) => this.sandbox.cluster(clusterId)?.file.nodes.flatMap((node) => (node.host ? [{ ...node, host: this.hosts.remote(node.host) }] : [])) ?? [],
@@ -284,17 +284,6 @@ export class ConsoleService {
     await this.engines.resume()
     this.engines.ask()
     this.tellOfSecrets()
-  }
-
-  /** Version 0.1.0 kept the records of attached clusters in a file of their own. It goes once they are on the list. */
-  private takeUpOldRecords(): void {
-    const old = this.document('engines.json', oldRecordsSchema, { engines: [] }, 'notice.engines-set-aside')
-    if (old.isNew) return
-    for (const { clusterId: id, name, engine, createdAtMs, ...record } of old.get().engines) {
-      const kind = id.replace(/-[^-]*$/, '')
-      if (this.registry.recordOf(id) === null && !this.registry.add({ id, name, kind, isManaged: false, engine, createdAtMs, critical: false, group: null, paused: false }, record).ok) return
-    }
-    rmSync(this.directory.file('engines.json'), { force: true })
   }
 
   private async resumeSandboxes(ran: readonly string[]): Promise<void> {

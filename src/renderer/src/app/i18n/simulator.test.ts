@@ -57,7 +57,8 @@ describe('the simulator in both languages', () => {
       for (const { message } of messages) kinds.add(message)
       for (const { rows } of logs) for (const { command, kind } of rows) if (command === null) entries.add(kind.replace(' ', '-'))
     }
-    expect(kinds.size).toBeGreaterThan(5)
+    // The kinds without consensus have fewer messages.
+    expect(kinds.size).toBeGreaterThan(['raft', 'paxos', 'pbft'].includes(protocol) ? 5 : 1)
     for (const catalogue of CATALOGUES) {
       for (const kind of kinds) expect(lookUp(catalogue, `drawing.kinds.${kind}`), kind).toBe(kindText(kind, (key) => String(lookUp(catalogue, key))))
       for (const kind of entries) expect(lookUp(catalogue, `simulator.logs.kinds.${kind}`), kind).toBeTypeOf('string')
