@@ -176,5 +176,6 @@ test('impossible settings start nothing, and a cluster of an unknown kind is nam
   expect(await client.call('sandbox.start', { clusterId })).toMatchObject({ error: { message: named } })
   expect(await client.call('sandbox.delete', { clusterId, name: 'future' })).toMatchObject({ error: { message: named } })
   expect(await run('cluster', 'status', '--data', folder)).toMatchObject({ code: 0, stderr: named })
+  expect(await run('observe', 'future', '--data', folder)).toMatchObject({ stderr: named })
   expect(readFileSync(file, 'utf8')).toBe(text)
 })

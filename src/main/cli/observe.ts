@@ -92,6 +92,9 @@ async function observeNamed(name: string, dataDirectory: string, use: Use): Prom
       const known = listed.value.map((each) => each.name).join(', ')
       return failed({ code: 'not-found', message: `The console knows no cluster called ${name}.`, hint: known === '' ? 'It has no clusters yet.' : `It knows: ${known}.` })
     }
+    // Says why, if the console cannot read the cluster.
+    const state = found.isManaged ? await connection.call('sandbox.state', { clusterId: found.id }) : null
+    if (state?.ok === false) return failed(state.error)
     return await use(async () => {
       const view = await connection.call('clusters.view', { clusterId: found.id })
       if (!view.ok) return view

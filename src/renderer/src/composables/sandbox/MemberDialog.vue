@@ -7,7 +7,7 @@ import type { Result } from '../../../../core/base'
 import type { MemberKind } from '../../../../core/machine'
 import { PROTOCOLS } from '../../../../core/protocols'
 import { Field, Segmented, TextInput } from '../../ui'
-import { canChangeMembers, consequenceOf, consequenceWithWitnesses, type Asking } from './membership'
+import { canChangeMembers, consequenceOf, consequenceWithoutLeader, consequenceWithWitnesses, type Asking } from './membership'
 import PlanDialog from './PlanDialog.vue'
 import type { Sandbox } from './useSandbox'
 
@@ -21,10 +21,11 @@ const named = computed(() => (asking.value && 'nodeId' in asking.value && asking
 const wording = computed(() => (asking.value?.kind === 'transfer' && asking.value.nodeId === null ? 'transferAny' : (asking.value?.kind ?? 'add')))
 const isFixed = computed(() => !canChangeMembers(props.sandbox.protocol.value))
 const described = computed(() => PROTOCOLS[props.sandbox.protocol.value ?? 'raft'])
+const hasLearners = computed(() => described.value.members.includes('learner'))
 const text = computed(() => {
   if (asking.value?.kind === 'refill' && isFixed.value) return described.value.leaderless ? 'refillStore' : 'refillSame'
   const inOrder: Partial<Record<string, string>> = { transfer: 'transferFirst', replace: 'replaceInOrder', refill: 'replaceInOrder' }
-  return (described.value.configurationGroup ? inOrder[asking.value?.kind ?? ''] : undefined) ?? wording.value
+  return (hasLearners.value ? undefined : inOrder[asking.value?.kind ?? '']) ?? wording.value
 })
 /** As they were when it was confirmed: the plan does not change while it is carried out. */
 const confirmed = shallowRef<readonly TopologyNode[] | null>(null)
@@ -39,6 +40,7 @@ watch(asking, (now) => {
 const consequence = computed(() => {
   if (asking.value === null || isFixed.value) return null
   const members = confirmed.value ?? props.members
+  if (described.value.leaderless) return consequenceWithoutLeader(asking.value, members)
   const witnesses = props.sandbox.state.value?.nodes.flatMap(({ nodeId, member }) => (member === 'witness' ? [nodeId] : [])) ?? []
   return described.value.configurationGroup ? consequenceWithWitnesses(asking.value, members, witnesses) : consequenceOf(asking.value, members)
 })
@@ -47,7 +49,10 @@ const joinsAs = computed<MemberKind>({
   get: () => (asking.value?.kind === 'add' ? (asking.value.member ?? 'voter') : 'voter'),
   set: (member) => { asking.value = { kind: 'add', member } },
 })
-const doneWording = computed(() => (asking.value?.kind === 'add' && joinsAs.value === 'witness' ? 'addWitness' : (asking.value?.kind ?? 'add')))
+const doneWording = computed(() => {
+  if (asking.value?.kind !== 'add') return asking.value?.kind ?? 'add'
+  return joinsAs.value === 'witness' ? 'addWitness' : hasLearners.value ? 'add' : 'replace'
+})
 const tolerates = computed(() => {
   if (consequence.value === null) return []
   const { now, after } = consequence.value
@@ -79,7 +84,7 @@ function call(what: Asking): Promise<Result<{ readonly nodeId: string } | null>>
     :failed="t(`lab.members.failed.${asking.kind}`, { name: named })" :done="(changed) => t(`lab.members.done.${doneWording}`, { name: changed ? nameOf(changed.nodeId) : named })" @close="asking = null"
   >
     <template v-if="asking.kind === 'add' || asking.kind === 'replace'" #default="{ busy }">
-      <Field v-if="asking.kind === 'add'" class="choice" :label="t('lab.members.joinsAs')" :hint="t(`lab.members.${described.configurationGroup ? 'joinsInOrder' : 'joins'}.${joinsAs}`)">
+      <Field v-if="asking.kind === 'add' && described.members.length > 1" class="choice" :label="t('lab.members.joinsAs')" :hint="t(`lab.members.${described.configurationGroup ? 'joinsInOrder' : 'joins'}.${joinsAs}`)">
         <Segmented v-model="joinsAs" :label="t('lab.members.joinsAs')" :options="described.members.map((value) => ({ value, text: t(`lab.members.kinds.${value}`) }))" :disabled="busy" />
       </Field>
       <Field v-if="isOnHosts" class="choice" :label="t('hosts.newNode.host')" :hint="t(`hosts.newNode.${asking.kind}`)"><TextInput v-model="host" mono placeholder="db4=10.0.0.8" :maxlength="1024" /></Field>

@@ -91,3 +91,10 @@ export function consequenceWithWitnesses(asking: Asking, members: readonly Membe
   const limited = (standing: Standing, copies: number): Standing => ({ ...standing, canLose: Math.min(standing.canLose, copies - 1) })
   return { ...votes, now: limited(votes.now, now), after: limited(votes.after, after) }
 }
+
+/** The same where each member takes writes alone: one has to be left. */
+export function consequenceWithoutLeader(asking: Asking, members: readonly Member[]): Consequence | null {
+  const counted = consequenceOf(asking, members)
+  const alone = (standing: Standing): Standing => ({ ...standing, canLose: standing.answering - 1 })
+  return counted && { ...counted, now: alone(counted.now), after: alone(counted.after) }
+}
