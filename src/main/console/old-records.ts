@@ -1,7 +1,7 @@
 /** Version 0.1.0 kept the records of attached clusters in a file of their own. It goes once they are on the list. */
 import { rmSync } from 'node:fs'
 import type * as v from 'valibot'
-import type { oldRecordsSchema } from './engines'
+import type { oldRecordsSchema } from './registry'
 import type { Registry } from './registry'
 
 export function takeUpOldRecords(old: { readonly isNew: boolean; get(): v.InferOutput<typeof oldRecordsSchema> }, file: string, registry: Registry): void {

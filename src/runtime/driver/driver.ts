@@ -30,15 +30,12 @@ import type { SnapshotStore } from './snapshot-store'
 import { Snapshots } from './snapshots'
 import { StoreRequests } from './store-requests'
 import { Traffic } from './traffic'
-import type { DriverOptions, DriverStatistics, DriverStatus, OnTentative, ProposalOutcome, ReadOutcome } from './types'
+import type { DriverOptions, DriverStatistics, DriverStatus, OnTentative, ProposalOutcome, ReadOutcome, StateStep } from './types'
 import { Writes } from './writes'
 
 /** What an entry weighs in the log beside its command, so that one that holds none counts too. */
 const ENTRY_OVERHEAD_BYTES = 24
 const ALWAYS_FREE = (): Room => 'free'
-
-/** What a turn gave for the state, where a snapshot has to be installed first. */
-type StateStep = Pick<Effects, 'install' | 'apply' | 'checkpoint'>
 
 export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly machine: Machine

@@ -1,7 +1,7 @@
 /** What a node process gives its driver, and what it gets back. */
 import type { Failure, Random } from '../../core/base'
 import type {
-  DemandRefusal, FrameRefusal, LeadershipTerm, MachineEvent, MachineStatus, ProposalRefusal, Protocol, ProtocolMachine, Reconfiguration, SnapshotHead, Standing, Timing,
+  DemandRefusal, Effects, FrameRefusal, LeadershipTerm, MachineEvent, MachineStatus, ProposalRefusal, Protocol, ProtocolMachine, Reconfiguration, SnapshotHead, Standing, Timing,
 } from '../../core/machine'
 import type { MemberClaim } from '../../core/observation'
 import type { StateMachine } from '../../core/statemachine'
@@ -118,3 +118,6 @@ export interface DriverStatus extends MachineStatus {
   readonly members: readonly MemberClaim[]
   readonly stateHash: string
 }
+
+/** What a turn gave for the state, where a snapshot has to be installed first. */
+export type StateStep = Pick<Effects, 'install' | 'apply' | 'checkpoint'>
