@@ -6,7 +6,7 @@ import type { Random } from '../core/base'
 import type { ProtocolName } from '../core/machine'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../core/protocols'
 import { CONFIGURED } from './configuration/settings'
-import { conflictSettings, cunningSettings, leaseSettings, levelSettings, timeoutSettings } from './draw/conditions'
+import { conflictSettings, cunningSettings, leaseSettings, levelSettings, splitSettings, timeoutSettings } from './draw/conditions'
 import type { SceneName } from './draw/scenes'
 import { PROFILES, type DrawnSettings, type FaultKind, type Phase, type PlanOverrides, type Profile, type Trigger } from './plan'
 
@@ -119,8 +119,8 @@ const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
     scenes: ['leftBehind', 'forgottenLeader', 'darkAfterCommit'],
   },
   splits: {
-    protocols: CONFIGURED, weight: 3, isNightly: true, isReading: true, nodes: FEW, spares: [0, 2], moments: ['elected', 'committed'],
-    faults: { 'partition': 8, 'crash': 3, 'pause': 3, 'clog': 2, 'transfer-leadership': 2 }, scenes: ['longSplit', 'oneAfterTheOther', 'handedOverAndCut'], sceneShare: 0.5,
+    protocols: CONFIGURED, weight: 3, isNightly: true, isReading: true, nodes: FEW, spares: [0, 2], settings: splitSettings, moments: ['committed'],
+    faults: { 'partition': 8, 'crash': 4, 'power-loss': 3, 'pause': 3, 'clog': 2, 'transfer-leadership': 2 }, scenes: ['longSplit', 'oneAfterTheOther', 'handedOverAndCut'], sceneShare: 0.5,
   },
   joins: {
     protocols: CONFIGURED, weight: 3, isNightly: true, nodes: FEW, moments: ['in-reconfiguration'],

@@ -3,7 +3,7 @@
  * unless the test moves it.
  */
 import { assert, present, seededRandom, utf8Decode, utf8Encode, type Random } from '../../src/core/base'
-import type { Control, ControlOutcome, MachineEvent, Protocol, ProtocolMachine, Timing } from '../../src/core/machine'
+import type { Control, ControlOutcome, MachineEvent, Protocol, ProtocolMachine, Reconfiguration, Timing } from '../../src/core/machine'
 import type { MemberClaim } from '../../src/core/observation'
 import type { StateMachine } from '../../src/core/statemachine'
 import { Driver, type DriverLimits, type ProposalOutcome, type ReadOutcome } from '../../src/runtime/driver'
@@ -48,6 +48,7 @@ export interface GroupOptions<Machine extends ProtocolMachine> {
   /** In place of the list of commands. */
   readonly stateMachine?: (node: GroupNode<Machine>) => StateMachine
   readonly onEvent?: (id: string, event: MachineEvent) => void
+  readonly onReconfigure?: (id: string, request: Reconfiguration) => void
   readonly onArrival?: (packet: Packet, isLost: boolean) => void
   readonly onRestored?: (id: string, index: number) => void
   readonly onStopped?: (id: string, code: string) => void
@@ -100,6 +101,7 @@ export class GroupNode<Machine extends ProtocolMachine = ProtocolMachine> implem
         this.events.push(event)
         options.onEvent?.(id, event)
       },
+      onReconfigure: (request) => options.onReconfigure?.(id, request),
       onRestored: (index) => options.onRestored?.(id, index),
       onStopped: ({ code }) => {
         this.isUp = false

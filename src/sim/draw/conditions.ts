@@ -61,3 +61,13 @@ export function conflictSettings({ workload, network }: DrawnSettings, _ids: rea
     network: { ...network, lossShare: one(random, 0.1, 0.25, 0.4) }, synchrony: { kind: 'asynchronous' },
   }
 }
+
+/** Disks slower than the network, and many clients: reads reach a new first member before its own entry is committed. */
+export function splitSettings({ workload, disk, timing, options }: DrawnSettings, _ids: readonly string[], random: Random): PlanOverrides {
+  const flushMinMs = timing.electionTicks * timing.tickMs * one(random, 0.02, 0.1, 0.2)
+  return {
+    workload: { ...workload, clients: 6, readShare: 0.8, reads: 'any' }, disk: { ...disk, flushMinMs, flushMeanMs: 1.5 * flushMinMs },
+    // With one entry for each flush, the clients' retries would come faster than the commits.
+    options: { ...options, readMode: 'index', appendBytesMax: 4000, inflightMessagesMax: 16, snapshotChunkBytes: 2000 },
+  }
+}

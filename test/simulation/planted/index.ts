@@ -4,6 +4,7 @@ import type { Profile } from '../../../src/sim'
 import { PLANTED_DISK_BUGS, PLANTED_DRIVER_BUGS } from './driver'
 import { PLANTED_LEVEL_BUGS } from './levels'
 import { PLANTED_MULTI_PRIMARY_BUGS } from './multi-primary'
+import { PLANTED_ORDERED_BUGS } from './ordered'
 import { PLANTED_PAXOS_BUGS } from './paxos'
 import { PLANTED_PBFT_BUGS, PLANTED_TENTATIVE_BUGS } from './pbft'
 import { PLANTED_QUORUM_BUGS } from './quorum'
@@ -27,7 +28,7 @@ const AIMS: readonly (readonly [pattern: RegExp, profile: Profile])[] = [
 
 export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...PLANTED_RAFT_BUGS, ...PLANTED_PAXOS_BUGS, ...PLANTED_PBFT_BUGS, ...PLANTED_TENTATIVE_BUGS, ...PLANTED_DRIVER_BUGS, ...PLANTED_DISK_BUGS, ...PLANTED_STATE_BUGS,
-  ...PLANTED_LEVEL_BUGS,
+  ...PLANTED_LEVEL_BUGS, ...PLANTED_ORDERED_BUGS,
   ...PLANTED_QUORUM_BUGS, ...PLANTED_MULTI_PRIMARY_BUGS,
 ].map((bug: PlantedBug) => {
   const aim = bug.profile === undefined ? AIMS.find(([pattern]) => pattern.test(bug.id)) : undefined

@@ -18,10 +18,16 @@ export class Journal extends EntryLog {
   readonly writes: Write[] = []
   #configuration: Configuration | null = null
   #isCut = false
-  #committedAtTick = 0
+  /** The commit index on disk. It is only a hint: it saves work after a restart, and shows up a member that has lost data. */
+  #hint = { index: this.committed, atTick: 0, isDue: false }
 
   get hasToWrite(): boolean {
-    return this.hasUnpersisted || this.#isCut || this.#configuration !== null
+    return this.hasUnpersisted || this.#isCut || this.#hint.isDue || this.#configuration !== null
+  }
+
+  /** Has the commit index written by itself if no write has carried it since `tick`. */
+  hintIfIdleSince(tick: number): void {
+    this.#hint.isDue = this.#hint.index < this.committed && this.#hint.atTick < tick
   }
 
   keep(configuration: Configuration): void {
@@ -42,9 +48,10 @@ export class Journal extends EntryLog {
     const marks = all.filter((written) => written.kind === 'entries')
     if (this.#isCut) all.push({ kind: 'cut', index: this.lastIndex })
     if (configuration !== null) all.push({ kind: 'configuration', configuration })
-    // Only a hint, which saves work after a restart: once a tick is enough.
-    if (tick > this.#committedAtTick) all.push({ kind: 'committed', index: this.committed })
-    this.#committedAtTick = tick
+    if (tick > this.#hint.atTick) {
+      all.push({ kind: 'committed', index: this.committed })
+      this.#hint = { index: this.committed, atTick: tick, isDue: false }
+    }
     this.#configuration = null
     this.#isCut = false
     const write: Write = { index: this.lastIndex, configuration, startedAtTick: tick, marks }

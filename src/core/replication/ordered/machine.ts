@@ -73,6 +73,7 @@ export class OrderedMachine implements ProtocolMachine {
     }
     if (isHeartbeat) sendHeartbeats(state)
     tickReplication(state, isHeartbeat)
+    state.log.hintIfIdleSince(state.ticks - state.config.timing.electionTicks)
     tickJoining(state)
     tickReconfiguration(state)
   }

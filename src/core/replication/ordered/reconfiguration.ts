@@ -50,8 +50,7 @@ function survivors(state: OrderedState): readonly Seat[] {
   const whole = heard.filter(({ isSeated, lastIndex }) => isSeated || lastIndex >= committed)
   const [front] = whole
   if (front === undefined) {
-    if (!state.hasToldLoss) state.out.events.push({ kind: 'forgot', index: committed, lastIndex: log.lastIndex })
-    state.hasToldLoss = true
+    state.tellLoss(committed)
     return []
   }
   if (front.isSeated) return whole
@@ -69,7 +68,7 @@ export function told(state: OrderedState, bytes: Uint8Array): void {
 }
 
 export function adopt(state: OrderedState): void {
-  const { log, epoch: before, role, out: { events } } = state
+  const { log, epoch: before, role, knowsCommitted, out: { events } } = state
   dropReads(state)
   const epoch = new Epoch(state.durable, state, log.committed)
   const term = epoch.number
@@ -77,7 +76,8 @@ export function adopt(state: OrderedState): void {
   state.brokenTicks = 0
   state.askedAtTick = -Infinity
   if (epoch.isMember) state.incoming = null
-  else log.truncate(log.committed + 1)
+  // After a restart the commit index is only a hint. Such a log stays until the reader's entries replace it.
+  else if (before.isSeated && knowsCommitted) log.truncate(log.committed + 1)
   if (epoch.leads) log.append({ index: log.lastIndex + 1, term, kind: 'no-op', data: NO_DATA })
   else state.loseProposals()
   meetPeers(state)

@@ -57,7 +57,7 @@ export class OrderedState {
   /** Ticks for which this epoch has been unable to commit. */
   brokenTicks = 0
   askedAtTick = -Infinity
-  hasToldLoss = false
+  #hasToldLoss = false
   incoming: { readonly from: string; readonly head: SnapshotHead; readonly chunks: Uint8Array[]; bytes: number } | null = null
   isInstalling = false
   ticks = 0
@@ -108,6 +108,12 @@ export class OrderedState {
 
   send(to: string, message: Message, bytes = encodeMessage(message)): void {
     this.out.send.push({ to, kind: message.kind, bytes })
+  }
+
+  /** Tells the operator, once, that this member lacks committed entries and no other member can fill it. */
+  tellLoss(committed: number): void {
+    if (!this.#hasToldLoss) this.out.events.push({ kind: 'forgot', index: committed, lastIndex: this.log.lastIndex })
+    this.#hasToldLoss = true
   }
 
   /** Gives up the proposals that wait: their entries may or may not be committed. */

@@ -87,11 +87,11 @@ const epochsRise = eachStep<OrderedMachine>('Epochs Rise', VERTICAL, () => {
 })
 
 const cutBack = eachStep<OrderedMachine>('Left Out, Cut Back', PACIFICA, () => {
-  const seen = new LastSeen<number>()
+  const seen = new LastSeen<boolean>()
   return (node) => {
     const { log, epoch } = node.machine.inspect
-    const hasAdopted = (seen.replace(node, epoch.number) ?? epoch.number) < epoch.number
-    return hasAdopted && !epoch.isMember && log.lastIndex > log.committed ? `${node.id} is left out and keeps entry ${log.lastIndex}, which may never be committed.` : null
+    const wasAtWork = seen.replace(node, epoch.isSeated && log.term(log.committed) === epoch.number)
+    return wasAtWork && !epoch.isMember && log.lastIndex > log.committed ? `${node.id} is left out and keeps entry ${log.lastIndex}, which may never be committed.` : null
   }
 })
 

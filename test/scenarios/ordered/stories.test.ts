@@ -1,0 +1,206 @@
+import { beforeEach, describe, expect, it } from 'vitest'
+import type { Control, FrameRefusal } from '../../../src/core/machine'
+import { encodeMessage, type Message } from '../../../src/core/replication/ordered'
+import { MemoryDisk } from '../../group/memory-disk'
+import { Story } from './story'
+
+const ROUTES = [{ name: 'primary-backup', reader: 'n1' }, { name: 'chain', reader: 'n3' }] as const
+let story: Story
+let group: Story['group']
+
+function begin(...args: ConstructorParameters<typeof Story>): void {
+  story = new Story(...args)
+  group = story.group
+  expect(story.write('n1', 'a')).toBe('applied')
+}
+
+/** Copies a disk now. Returns what restarts the member on the copy. */
+function backUp(id: string): () => void {
+  const [node, disk] = [group.node(id), new MemoryDisk()]
+  disk.append(node.disk.records(), () => undefined)
+  disk.sync()
+  return () => {
+    node.crash()
+    node.disk = disk
+    node.restart()
+  }
+}
+
+function ask(id: string, control: Control): ReturnType<Story['outcome']> {
+  const request = group.control(id, control)
+  story.run()
+  return story.outcome(request)
+}
+
+describe.each(ROUTES)('members of $name', ({ name }) => {
+  beforeEach(() => { begin(name, { limits: { trailingEntriesMax: 0, snapshotChunkBytes: 1 } }) })
+
+  it('die one after the other, and a write that waited for them is answered', () => {
+    for (const id of ['n3', 'n2']) {
+      group.node(id).crash()
+      const [write] = group.propose('n1', id)
+      expect(story.outcome(write)).toBeUndefined()
+      story.run()
+      expect(story.outcome(write)?.kind).toBe('applied')
+    }
+    expect(story.order).toBe('n1')
+  })
+
+  it('leave out one whose disk hangs, until it works again', () => {
+    group.node('n2').isDiskHeld = true
+    story.write('n1', 'b')
+    story.run(60)
+    expect(story.order).toBe('n1 n3')
+    group.node('n2').isDiskHeld = false
+    story.run()
+    expect(story.order).toBe('n1 n3 n2')
+  })
+
+  it('do not push each other out in turn over one broken link', () => {
+    group.cutLink('n1', 'n2')
+    story.run(200)
+    expect(story.configuration.epoch).toBe(2)
+  })
+
+  it.each(['n1', 'n2', 'n3'])('lose nothing when %s comes back with an older disk', (id) => {
+    const restore = backUp(id)
+    story.write('n1', 'b')
+    restore()
+    story.run(40)
+    expect(story.configuration.members).toHaveLength(3)
+    for (const { state } of group.all) expect(state.commands).toEqual(['a', 'b'])
+  })
+
+  it('put the newest log first when all restart and nobody remembers the last commit', () => {
+    const restore = backUp('n1')
+    story.write('n1', 'b')
+    for (const each of [backUp('n2'), backUp('n3'), restore]) each()
+    story.run()
+    for (const { state } of group.all) expect(state.commands).toEqual(['a', 'b'])
+  })
+
+  it('stop and say so when only an older disk is left', () => {
+    const restore = backUp('n1')
+    story.write('n1', 'b')
+    for (const id of ['n2', 'n3']) group.node(id).crash()
+    story.run()
+    restore()
+    story.run(60)
+    expect(story.write('n1', 'c')).toBe('not-leader')
+    expect(group.node('n1').events).toContainEqual({ kind: 'forgot', index: 3, lastIndex: 2 })
+  })
+})
+
+describe.each(ROUTES)('an operator of $name', ({ name }) => {
+  beforeEach(() => { begin(name, { limits: { trailingEntriesMax: 0, snapshotChunkBytes: 1 } }) })
+
+  it('adds a member, which a snapshot fills, makes it the first, and cannot remove the last one', () => {
+    const without = (...ids: string[]): Control => ({ kind: 'change-members', mode: 'auto', changes: ids.map((id) => ({ kind: 'remove', id })) })
+    for (const node of group.all) node.snapshot()
+    const added = group.join('n4')
+    expect(ask('n1', { kind: 'change-members', mode: 'auto', changes: [{ kind: 'set', id: 'n4', address: 'n4', member: 'voter', promote: false }] })).toEqual({ kind: 'done' })
+    expect(added.driver.statistics().snapshots.installed).toBe(1)
+    expect(ask('n1', { kind: 'transfer-leadership', to: 'n4' })).toEqual({ kind: 'done' })
+    expect(ask('n4', without('n1', 'n2', 'n3'))).toEqual({ kind: 'done' })
+    expect(ask('n4', without('n4'))).toMatchObject({ code: 'would-lose-quorum' })
+    expect([story.order, added.state.commands]).toEqual(['n4', ['a']])
+  })
+
+  it('finds the good logs untouched after an older disk has gone on alone', () => {
+    const restore = backUp('n1')
+    for (const command of ['b', 'c']) story.write('n1', command)
+    story.run()
+    story.write('n1', 'd')
+    for (const node of group.all) node.crash()
+    restore()
+    story.run(40)
+    for (const node of group.all) node.restart()
+    story.run()
+    expect(group.all.map(({ machine, events }) => [machine.status().lastIndex, events.some(({ kind }) => kind === 'forgot')])).toEqual([[3, true], [5, false], [5, false]])
+  })
+
+  it('sees a member join although the one before it gets nowhere', () => {
+    for (const id of ['n2', 'n3']) story.isolate(id)
+    story.run()
+    story.heal()
+    group.loses = ({ to, kind }) => to === 'n2' && kind === 'entries'
+    story.run(250)
+    expect(story.order).toBe('n1 n3')
+  })
+
+  it('sees the lag on the link to the slow member only', () => {
+    group.node('n3').isDiskHeld = true
+    story.write('n1', 'b')
+    story.run(2)
+    expect(group.all.flatMap(({ machine }) => machine.describe().peers.map(({ id, lag }) => [id, lag.entries]))).toEqual([['n2', 0n], ['n3', 1n]])
+  })
+})
+
+describe.each(ROUTES)('a strong read of $name', ({ name, reader }) => {
+  beforeEach(() => { begin(name) })
+
+  it('waits for every member, and no answer to an earlier round will do', () => {
+    group.loses = ({ kind, from }) => kind === 'confirmed' && from === 'n2'
+    const earlier = group.read(reader)
+    story.run(40)
+    expect(story.outcome(earlier)?.kind).toBe('dropped')
+    const late = group.sent.filter(group.loses)
+    const read = group.read(reader)
+    group.settle()
+    for (const packet of late) group.deliver(packet, () => false)
+    expect(story.outcome(read)).toBeUndefined()
+    group.loses = () => false
+    story.run(3)
+    expect(story.outcome(read)).toEqual({ kind: 'answered', reply: '1' })
+  })
+
+  it('waits for the first entry of a new epoch', () => {
+    for (const { id } of group.all) backUp(id)()
+    group.loses = ({ kind }) => kind === 'entries'
+    story.run(5)
+    const read = group.read(reader)
+    expect(story.outcome(read)).toBeUndefined()
+    group.loses = () => false
+    story.run()
+    expect(story.outcome(read)).toEqual({ kind: 'answered', reply: '1' })
+  })
+
+  it('waits for a joiner, which may have gone on alone', () => {
+    story.isolate('n2')
+    story.run()
+    story.heal()
+    story.run(1)
+    group.run(20)
+    group.isolate('n2')
+    story.apart.add('n1').add('n3')
+    const read = group.read(reader)
+    story.run()
+    expect(story.write('n2', 'b')).toBe('applied')
+    expect(story.outcome(read)).toBeUndefined()
+  })
+})
+
+const ENTRIES = { kind: 'entries', epoch: 1, attempt: 0, previous: 2, previousEpoch: 1, committed: 2, entries: [] } as const
+const HEAD = { index: 9, meta: Uint8Array.of(1), stateBytes: 0, stateHash: '', chunks: 0 }
+
+it.each<[string, FrameRefusal, string, Message]>([
+  ['entries from behind', 'second-leader', 'n3', ENTRIES],
+  ['an epoch that nobody has reached', 'epoch-out-of-reach', 'n1', { ...ENTRIES, epoch: 2 ** 50 }],
+  ['entries with a gap', 'contradiction', 'n1', { ...ENTRIES, entries: [{ index: 4, term: 1, kind: 'no-op', data: new Uint8Array() }] }],
+  ['another past', 'contradiction', 'n1', { ...ENTRIES, previousEpoch: 0 }],
+  ['more stored than sent', 'index-out-of-reach', 'n3', { kind: 'stored', epoch: 1, index: 3, own: 3 }],
+  ['a round that never began', 'contradiction', 'n3', { kind: 'confirmed', epoch: 1, round: 1 }],
+  ['a snapshot without a state', 'no-data', 'n1', { kind: 'snapshot-chunk', epoch: 1, chunk: 0, head: HEAD, data: new Uint8Array() }],
+])('the middle of a chain refuses %s, and goes on', (_what, refusal, from, message) => {
+  begin('chain')
+  group.node('n2').driver.receive(from, encodeMessage(message))
+  expect(story.write('n1', 'b')).toBe('applied')
+  expect(group.node('n2').events.at(-1)).toMatchObject({ kind: 'misbehaviour', nodeId: from, refusal })
+})
+
+it('the head of a chain of five sends each value once', () => {
+  begin('chain', { ids: ['n1', 'n2', 'n3', 'n4', 'n5'] })
+  group.sent.length = 0
+  for (let i = 0; i < 20; i++) story.write('n1', 'v'.repeat(256))
+  expect(group.sent.filter(({ from }) => from === 'n1').reduce((sum, { bytes }) => sum + bytes.length, 0)).toBeLessThan(1.1 * 20 * 256)
+})

@@ -1,0 +1,55 @@
+/** Three members in memory, and a configuration group that decides when the test lets it. */
+import { present } from '../../../src/core/base'
+import { decodeConfiguration, orderedProtocol, type Configuration, type OrderedMachine, type OrderedName } from '../../../src/core/replication/ordered'
+import { Group, type GroupOptions, type Outcome } from '../../group/group'
+
+export class Story {
+  readonly group: Group<OrderedMachine>
+  /** Members that do not reach the configuration group. */
+  readonly apart = new Set<string>()
+  /** The requests that wait for a decision. `group.run` lets time pass without one. */
+  readonly requests: Uint8Array[] = []
+  #held: Uint8Array | null = null
+
+  constructor(name: OrderedName, options: Partial<GroupOptions<OrderedMachine>> = {}) {
+    this.group = new Group({ protocol: () => orderedProtocol(name), ids: ['n1', 'n2', 'n3'], onReconfigure: (id, { next }) => { if (!this.apart.has(id)) this.requests.push(next) }, ...options })
+    this.run(5)
+  }
+
+  get configuration(): Configuration {
+    return present(this.#held && decodeConfiguration(this.#held), 'there is a configuration')
+  }
+
+  get order(): string {
+    return this.configuration.members.map(({ id }) => id).join(' ')
+  }
+
+  run(ticks = 20): void {
+    for (let i = 0; i < ticks; i++) {
+      this.group.run()
+      for (const next of this.requests.splice(0)) if (this.#held === null || decodeConfiguration(next)?.epoch === this.configuration.epoch + 1) this.#held = next
+      for (const { id, isUp, driver } of this.group.all) if (this.#held !== null && isUp && !this.apart.has(id)) driver.told(this.#held)
+      this.group.settle()
+    }
+  }
+
+  isolate(id: string): void {
+    this.group.isolate(id)
+    this.apart.add(id)
+  }
+
+  heal(): void {
+    this.group.heal()
+    this.apart.clear()
+  }
+
+  /** Returns undefined while the client still waits. */
+  outcome(request = 0): Outcome | undefined {
+    this.group.settle()
+    return this.group.outcomes.get(request)
+  }
+
+  write(id: string, command: string): Outcome['kind'] | undefined {
+    return this.outcome(this.group.propose(id, command)[0])?.kind
+  }
+}
