@@ -95,6 +95,17 @@ const cutBack = eachStep<OrderedMachine>('Left Out, Cut Back', PACIFICA, () => {
   }
 })
 
-const OF_BOTH = [epochsRise, oneWriter, onePlace, heldByAll, cutBack]
+/** A stale index shows here even if no client happens to read what it lacks. The round of an overtaken epoch may be stale: it is never confirmed. */
+const readIndex = eachStep<OrderedMachine>('Linearizability: Read Index', PACIFICA, () => {
+  let newest = { index: 0, epoch: 0 }
+  return (node) => {
+    const { log, epoch } = node.machine.inspect
+    if (log.committed > newest.index) newest = { index: log.committed, epoch: epoch.number }
+    const isStale = epoch.rounds.newest > 0 && log.committed < newest.index && epoch.number >= newest.epoch
+    return isStale ? `${node.id} serves reads at entry ${log.committed}, although entry ${newest.index} is committed.` : null
+  }
+})
+
+const OF_BOTH = [epochsRise, oneWriter, onePlace, heldByAll, cutBack, readIndex]
 
 export const ORDERED_INVARIANTS = { 'primary-backup': OF_BOTH, 'chain': [prefix, ...OF_BOTH] }
