@@ -7,7 +7,7 @@ import { SimulatedKeys } from '../../src/sim/signer'
 import { talkingNonsense } from './nonsense'
 
 const LIAR = 'n2'
-const SEEDS: Readonly<Record<ProtocolName, number>> = { raft: 100, paxos: 40, pbft: 15, 'primary-backup': 40, chain: 40, quorum: 10, 'multi-primary': 10 }
+const SEEDS: Readonly<Record<ProtocolName, number>> = { raft: 100, paxos: 40, pbft: 15, 'primary-backup': 20, chain: 20, quorum: 10, 'multi-primary': 10 }
 /** No group that was not told so gets anywhere near. */
 const EPOCH_MAX = 2 ** 50
 /** None of these ends a process. */

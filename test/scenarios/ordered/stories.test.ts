@@ -198,6 +198,16 @@ it.each<[string, FrameRefusal, string, Message]>([
   expect(group.node('n2').events.at(-1)).toMatchObject({ kind: 'misbehaviour', nodeId: from, refusal })
 })
 
+it('a primary and its backups stay together when all their disks hang at once', () => {
+  begin('primary-backup')
+  for (const node of group.all) node.isDiskHeld = true
+  story.write('n1', 'b')
+  story.run(100)
+  for (const node of group.all) node.isDiskHeld = false
+  story.run()
+  expect([story.configuration.epoch, story.write('n1', 'c')]).toEqual([1, 'applied'])
+})
+
 it('the head of a chain of five sends each value once', () => {
   begin('chain', { ids: ['n1', 'n2', 'n3', 'n4', 'n5'] })
   group.sent.length = 0

@@ -8,7 +8,7 @@ import { describe } from './describe'
 import { tickJoining } from './joining'
 import type { Write } from './journal'
 import { decodeMessage, encodeNumber } from './messages'
-import { isDiskStuck, meetPeers, sendHeartbeats } from './presence'
+import { isDiskStuck, meetPeers, sendHeartbeats, tickStuck } from './presence'
 import { read, serveReads, tickReads } from './reads'
 import { receive } from './receive'
 import { adopt, tickReconfiguration, told } from './reconfiguration'
@@ -67,10 +67,7 @@ export class OrderedMachine implements ProtocolMachine {
     tickReads(state, isHeartbeat && !isStuck)
     settleWish(state)
     if (state.isStranded) state.loseProposals()
-    if (isStuck) {
-      state.brokenTicks++
-      return
-    }
+    if (isStuck) return tickStuck(state)
     if (isHeartbeat) sendHeartbeats(state)
     tickReplication(state, isHeartbeat)
     state.log.hintIfIdleSince(state.ticks - state.config.timing.electionTicks)

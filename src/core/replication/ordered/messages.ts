@@ -41,7 +41,7 @@ export const epochOf = (head: SnapshotHead): number => decodeNumber(head.meta) ?
 
 export function encodeMessage(message: Message): Uint8Array {
   const writer = new ByteWriter().byte(KINDS.indexOf(message.kind) + 1).varint(message.epoch)
-  const fields: Readonly<Record<string, unknown>> = message as Message<'confirm'>
+  const fields: Readonly<Record<string, unknown>> = message
   for (const name of NUMBERS[message.kind]) writer.varint(fields[name] as number)
   if (message.kind === 'entries') writeEntries(writer, message.entries)
   if (message.kind === 'snapshot-chunk') {

@@ -25,6 +25,12 @@ export function sendHeartbeats(state: OrderedState): void {
 /** A member whose disk hangs holds up every write. It falls silent, so that the others leave it out. */
 export const isDiskStuck = ({ log, ticks, patienceTicks }: OrderedState): boolean => ticks - (log.writes[0]?.startedAtTick ?? ticks) > patienceTicks
 
+/** The others may share the disk, so their silence meanwhile is not held against them. */
+export function tickStuck(state: OrderedState): void {
+  state.brokenTicks++
+  for (const peer of state.peers.values()) peer.heardAtTick = peer.agreedAtTick = state.ticks
+}
+
 /** Keeps a peer for everybody on the roster, and gives each time to adopt the epoch. */
 export function meetPeers(state: OrderedState): void {
   const { ticks, peers, epoch, config } = state
