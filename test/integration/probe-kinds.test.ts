@@ -19,6 +19,7 @@ const USUAL: readonly Kind[] = PROTOCOL_NAMES.map((protocol) => ({ protocol, opt
 const OTHERS: readonly Kind[] = [
   { protocol: 'quorum', options: { conflicts: 'siblings' } },
   { protocol: 'quorum', options: { read: 1, write: 1 } },
+  { protocol: 'multi-primary', options: { conflicts: 'last-write' } },
 ]
 
 const sizeOf = (protocol: ProtocolName): number => PROTOCOLS[protocol].sizes.find((size) => size >= 3) ?? 3

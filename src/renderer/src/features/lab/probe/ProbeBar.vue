@@ -40,6 +40,6 @@ function press(isConfirmed: boolean): void {
 </template>
 
 <style scoped>
-label { display: flex; align-items: center; gap: var(--space-1); color: var(--text-2); white-space: nowrap; }
+label { display: flex; align-items: center; gap: var(--space-1); color: var(--text-2); font-size: var(--text-s); white-space: nowrap; }
 .go { min-width: 116px; }
 </style>

@@ -69,7 +69,7 @@ async function save(): Promise<void> {
 .verdict.kept { border-color: var(--state-ok); }
 .verdict.broken { border-color: var(--state-lost); }
 .inside { display: flex; flex-direction: column; gap: var(--space-2); height: 100%; }
-.drawing { flex: 1 1 0; min-height: 130px; }
+.drawing { flex: 1 0 auto; }
 .legend { padding-bottom: var(--space-2); border-bottom: 1px solid var(--line); }
 .said { display: flex; align-items: baseline; gap: var(--space-2); font-size: var(--text-l); }
 .said:only-child { max-width: 60ch; margin: auto; }
