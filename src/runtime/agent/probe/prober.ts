@@ -133,9 +133,11 @@ export class Prober {
   /** Returns how many keys may be left. Without a leader each member is asked, since it removes only the versions that it holds. */
   private async removeKeys(keys: readonly string[]): Promise<number> {
     const { cluster, plan, recording } = this
-    const [client, sinceMs] = [new ProbeClient(0, cluster, plan, recording), this.elapsedMs()]
+    const sinceMs = this.elapsedMs()
     const left = new Set<string>()
     const remove = async (key: string, member: string): Promise<unknown> => {
+      // A session that has been elsewhere would wait for a member that is cut off.
+      const client = new ProbeClient(0, cluster, plan, recording)
       while (!(await client.remove(key, member))) {
         if (this.elapsedMs() - sinceMs > LIMITS.waitMs[this.ending]) return left.add(key)
         await sleep(LIMITS.retryPauseMs)
