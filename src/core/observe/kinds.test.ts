@@ -37,6 +37,11 @@ describe('a chain or a star', () => {
 
   test('a primary that has restarted takes no writes yet', () => expect(told(amended(ordered(), { role: 'candidate' }))[0]).toBe('no-quorum'))
 
+  test('the first member takes the lead once, when it begins', () => {
+    const said = [amended(ordered({ epoch: 0 }), { role: 'candidate' }), ordered({ atMs: NOW + 1 })].flatMap(({ observations }) => observations)
+    expect(timelineOf({ ...ordered(), observations: [] }, said, NOW, NOW + 2).marks).toMatchObject([{ kind: 'leader-elected', fence: { value: 1n } }])
+  })
+
   test('a member that is left out may cut its log; one that belongs may not', () => {
     const logOf = (last: number) => answered('n1', { last, committed: last, keptAfter: 1 }).groups.map(({ log }) => ({ log }))[0] ?? {}
     const issuesIn = (scene: Ordered) => derive(amended(ordered(scene), logOf(40)), NOW, undefined, [amended(ordered(), logOf(100))]).issues.map(({ code }) => code)

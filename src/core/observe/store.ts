@@ -22,7 +22,8 @@ function pairOf(survey: Survey, from: Voice, to: Voice): PairLag {
 
 /** Under load somebody has always yet to confirm something. That holds nothing up as long as it is heard. */
 function heldUpIn(survey: Survey): StoreDerivation['heldUp'] {
-  const waits = survey.voters.flatMap(({ id, group }) => {
+  // Each side of a partition waits for the other: the largest one speaks.
+  const waits = (sidesOf(survey)[0] ?? survey.voters).flatMap(({ id, group }) => {
     const { updates = 0, waitsFor = [] } = group?.store?.kept ?? {}
     return waitsFor.filter((other) => updates > 0 && !hears(survey, id, other)).map((other) => ({ other, updates }))
   })

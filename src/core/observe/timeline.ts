@@ -56,7 +56,7 @@ class Timeline implements TimelineBuilder {
     } else {
       if (open !== undefined) this.spans.push(...this.close(nodeId, open, broken ? open.heardMs + this.staleAfterMs : atMs))
       this.open.set(nodeId, { fromMs: atMs, role, fence, reachability, heardMs: atMs })
-      this.markCandidate(nodeId, atMs, role, fence, open)
+      if (group?.route === undefined) this.markCandidate(nodeId, atMs, role, fence, open)
     }
     this.markReign(observation, group)
   }
@@ -89,6 +89,8 @@ class Timeline implements TimelineBuilder {
       }
     }
     if (group === null || isUnknown(group.fence) || typeof group.leaderId !== 'string') return
+    // Along a route, members name the first before it has begun.
+    if (group.route !== undefined && !leads(group)) return
     const order = this.reign === null ? 1 : compareFences(group.fence, this.reign.fence)
     if (order === null || order < 0 || (order === 0 && this.reign?.leaderId === group.leaderId)) return
     // Along a route, a reign goes on through all configurations with the same first member.
