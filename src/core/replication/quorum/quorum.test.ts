@@ -130,6 +130,19 @@ describe('a member that lost its disk', () => {
     expect([group.get('n1', 'k'), group.at('n1').member.number]).toEqual(['acknowledged', 2])
   })
 
+  test('and runs on an old copy may use a number twice: all keep the later write and raise an alarm', () => {
+    const group = new Group()
+    const copy = group.at('n1').snapshot()
+    group.cutOff('n3')
+    group.put('n1', 'k', 'first')
+    group.cutOff('n2')
+    group.start('n1', [], copy)
+    group.wait(1)
+    group.put('n1', 'k', 'second')
+    group.heal()
+    expect([group.isConverged, group.get('n2', 'k'), group.alarms.has('number-reused')]).toEqual([true, 'second', true])
+  })
+
   test('is not haunted by a late frame of its old life', () => {
     const group = new Group()
     group.cutOff('n1')

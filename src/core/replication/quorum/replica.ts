@@ -1,6 +1,6 @@
 /** What one member keeps on its disk. Every change writes its record here, and a record is replayed by the code that made the change. */
 import { ByteReader, ByteWriter } from '../../base'
-import { coversAll, EMPTY_VECTOR, HybridClock, join, readVector, vectorText, writeVector, type Vector } from '../../clock'
+import { coversAll, dotText, EMPTY_VECTOR, HybridClock, join, readVector, vectorText, writeVector, type Vector } from '../../clock'
 import type { LogRecord } from '../../machine'
 import { Fingerprint } from '../../statemachine'
 import { highestStamp, isIn, Keys, merge, NO_STATE, readName, writeName, type KeyRules, type KeyState } from '../keys'
@@ -24,7 +24,7 @@ export const bytesOf = ({ name, state }: Entry): number => state.versions.reduce
 export function printOf(name: string, state: KeyState): number {
   if (state === NO_STATE) return 0
   const print = new Fingerprint().text(name).text(isIn('set', name) ? vectorText(state.context) : '')
-  for (const { dot } of state.versions) print.text(dot.writer).number(dot.number)
+  for (const { dot, stamp } of state.versions) print.text(dot.writer).number(dot.number).number(stamp)
   const { a, b } = print.finish()
   return (a >>> 0) * 2 ** 16 + (b >>> 16) || 1
 }
@@ -43,11 +43,13 @@ export class Replica {
   /** The life of each member, this one included. */
   lives = EMPTY_VECTOR
   stage: Stage = 'new'
+  readonly #onReused: (writer: string) => void
   readonly #write: (record: LogRecord) => void
 
-  constructor(rules: KeyRules, write: (record: LogRecord) => void) {
+  constructor(rules: KeyRules, write: (record: LogRecord) => void, onReused: (writer: string) => void) {
     this.keys = new Keys(rules)
     this.#write = write
+    this.#onReused = onReused
   }
 
   /** Returns the state that a change builds on. A key that is not here has seen all below the floor, so a late message cannot bring it back. */
@@ -59,9 +61,20 @@ export class Replica {
   merge(entries: readonly Entry[], nowMs: number): void {
     for (const { name, state } of entries) {
       const before = this.base(name)
-      const after = merge(before, state)
+      const after = merge(this.#withLaterTwins(before, state), state)
       if (after !== before) this.put({ name, state: after }, nowMs)
     }
+  }
+
+  /** A member that was started on an old copy of its folder may have given one dot to two writes. All keep the later one, so they converge. */
+  #withLaterTwins(own: KeyState, other: KeyState): KeyState {
+    const others = new Map(other.versions.map((version) => [dotText(version.dot), version]))
+    const versions = own.versions.map((version) => {
+      const twin = others.get(dotText(version.dot)) ?? version
+      if (twin.stamp !== version.stamp) this.#onReused(version.dot.writer)
+      return twin.stamp > version.stamp ? twin : version
+    })
+    return versions.every((version, i) => version === own.versions[i]) ? own : { ...own, versions }
   }
 
   put(entry: Entry, nowMs: number): void {
