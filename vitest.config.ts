@@ -7,7 +7,7 @@ const UNIT = ['src/{core,contract,wire,runtime,main,preload,sim}/**/*.test.ts', 
 /** Unit tests share a process, so that each module is loaded once. A file that replaces a module needs a process of its own. */
 const MOCKING = globSync(UNIT, { cwd: import.meta.dirname }).filter((file) => readFileSync(`${import.meta.dirname}/${file}`, 'utf8').includes('vi.mock('))
 /** They measure time, or need a leader to stay in office under load. All other stories wait more than they work, and run side by side. */
-const ALONE = ['adversity', 'crash', 'etcd', 'large-answers', 'late-console', 'members', 'options', 'pbft', 'serve', 'serve-recording', 'strangers/*'].map((name) => `test/integration/${name}.test.ts`)
+const ALONE = ['adversity', 'crash', 'etcd', 'large-answers', 'late-console', 'members', 'options', 'pbft', 'probe-kinds', 'serve', 'serve-recording', 'strangers/*'].map((name) => `test/integration/${name}.test.ts`)
 /** Real processes on a slow machine. */
 const PATIENT = { environment: 'node', testTimeout: 300_000, hookTimeout: 120_000, globalSetup: './test/integration/support/bundle.ts' } as const
 
