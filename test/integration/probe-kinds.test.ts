@@ -29,8 +29,8 @@ async function keepsPromise({ client, service }: RunningConsole, { protocol, opt
   const { id } = value(await client.call('sandbox.create', { name, protocol, options, nodes: sizeOf(protocol) }))
   await untilState(client, id, 'quorate')
   mkdirSync(KEPT, { recursive: true })
-  const result = probed(await run('probe', name, '--consistency', level, '--json', '--out', path.join(KEPT, `${name}.ndjson`), '--data', service.dataDirectory, ...more))
-  expect.soft(result, name).toMatchObject({ code: 0, verdict: 'kept', reason: null, trouble: null, keys: { left: 0 } })
+  const result = probed(await run('probe', name, '--json', '--out', path.join(KEPT, `${name}.ndjson`), '--data', service.dataDirectory, ...more))
+  expect.soft(result, name).toMatchObject({ code: 0, consistency: level, verdict: 'kept', reason: null, trouble: null, keys: { left: 0 } })
 }
 
 if (SECONDS === undefined) {
@@ -41,6 +41,6 @@ if (SECONDS === undefined) {
   })
 } else {
   for (const each of [...USUAL, ...OTHERS].flatMap(casesOf)) {
-    it(`${each.name} is kept`, async () => keepsPromise(await startConsole(), each, '--seconds', SECONDS, '--faults', 'partition,kill,pause,slow'))
+    it(`${each.name} is kept`, async () => keepsPromise(await startConsole(), each, '--consistency', each.level, '--seconds', SECONDS, '--faults', 'partition,kill,pause,slow'))
   }
 }

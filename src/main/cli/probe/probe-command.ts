@@ -6,6 +6,7 @@ import type { ClusterInfo } from '../../../contract/clusters'
 import { PROBE_DEFAULTS, PROBE_FAULTS, PROBE_LIMITS, type ProbeRun, type ProbeSettings } from '../../../contract/probe'
 import { fail, ok, type Result } from '../../../core/base'
 import { LEVELS } from '../../../core/machine'
+import { levelsOf } from '../../../core/protocols'
 import type { ConsoleClient } from '../../../wire/client'
 import { EXIT } from '../exit-codes'
 import { dataOption, type Finish } from '../fault-command'
@@ -19,7 +20,7 @@ import { progressOf, reportOf } from './report'
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 interface Given {
-  readonly consistency: string
+  readonly consistency?: string
   readonly seconds: string
   readonly clients: string
   readonly rate: string
@@ -32,8 +33,8 @@ interface Given {
 }
 
 function settingsOf(given: Given): Result<ProbeSettings> {
-  const consistency = LEVELS.find((each) => each === given.consistency)
-  if (consistency === undefined) return fail('usage', `${given.consistency} is no consistency level.`, `Give one of ${LEVELS.join(', ')}.`)
+  const consistency = LEVELS.find((each) => each === (given.consistency ?? PROBE_DEFAULTS.consistency))
+  if (consistency === undefined) return fail('usage', `${given.consistency ?? ''} is no consistency level.`, `Give one of ${LEVELS.join(', ')}.`)
   const named = given.faults === 'none' || given.faults === '' ? [] : given.faults.split(',').map((each) => each.trim())
   const unknown = named.find((each) => !PROBE_FAULTS.some((kind) => kind === each))
   if (unknown !== undefined) return fail('usage', `"${unknown}" is no kind of fault.`, `Give some of ${PROBE_FAULTS.join(', ')}; or none.`)
@@ -69,8 +70,12 @@ function copied(run: ProbeRun, out: string): ProbeRun {
   }
 }
 
-async function probe(client: ConsoleClient, cluster: ClusterInfo, settings: ProbeSettings, given: Given): Promise<Outcome> {
+async function probe(client: ConsoleClient, cluster: ClusterInfo, wanted: ProbeSettings, given: Given): Promise<Outcome> {
   const [person, clusterId] = [personHere(), cluster.id]
+  const state = await client.call('sandbox.state', { clusterId })
+  if (!state.ok) return failed(state.error)
+  const [strongest = wanted.consistency] = levelsOf(state.value.protocol, state.value.options, state.value.nodes.length)
+  const settings = given.consistency === undefined ? { ...wanted, consistency: strongest } : wanted
   const endWatch = client.open('probe.watch', { clusterId }, (run) => person.show(run && progressOf(run)))
   const cancel = (): void => void client.call('probe.cancel', { clusterId })
   // One Ctrl-C may come twice: from the terminal, and from the launcher.
@@ -95,7 +100,7 @@ async function carryOut(name: string | undefined, given: Given): Promise<Outcome
 export function probeCommand(dataDirectory: string, finish: Finish): Command {
   return new Command('probe').description('put load and faults on a running cluster, and judge what its clients were told')
     .argument('[cluster]', 'name or id (needed where there are several)')
-    .option('--consistency <level>', `the promise to try: ${LEVELS.join(', ')}`, PROBE_DEFAULTS.consistency)
+    .option('--consistency <level>', `the promise to try: ${LEVELS.join(', ')} (default: the strongest that the cluster gives)`)
     .option('--seconds <n>', 'how long the load runs', String(PROBE_DEFAULTS.seconds))
     .option('--clients <n>', 'how many clients ask at once', String(PROBE_DEFAULTS.clients))
     .option('--rate <n>', `at most so many requests a second, and ${PROBE_LIMITS.requestsMax} in all`, String(PROBE_DEFAULTS.ratePerSecond))

@@ -22,8 +22,8 @@ function withWrites(part: readonly Operation[], { operations }: History): readon
 /** A write from the middle of the history, and the next reads of its key. */
 function sampleOf({ operations }: History): readonly Operation[] {
   const writes = operations.filter(({ f, outcome }) => f === 'put' && outcome === 'ok')
-  const first = writes[writes.length >> 1]
-  return first ? [first, ...operations.filter(({ f, key, outcome, invoked }) => f === 'get' && key === first.key && outcome === 'ok' && invoked > first.completed).slice(0, LIMITS.sampleRequests - 1)] : []
+  const [first, last] = [writes[writes.length >> 1], writes.at(-1)]
+  return first && last ? [first, ...operations.filter(({ f, key, outcome, invoked }) => f === 'get' && key === first.key && outcome === 'ok' && invoked > first.completed && invoked < last.completed).slice(0, LIMITS.sampleRequests - 1)] : []
 }
 
 /** `silent`: members that answered no read although every fault was undone. */

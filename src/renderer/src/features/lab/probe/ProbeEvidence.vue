@@ -22,12 +22,12 @@ const last = computed(() => props.step ?? props.requests.length)
         <text class="client" x="4" :y="y">{{ t('probe.client', { n: client }) }}</text>
         <line :x1="SIZES.marginPx" :x2="drawn.widthPx" :y1="y" :y2="y" />
       </g>
-      <path v-for="{ path } of drawn.arrows.filter((each) => each.step <= last)" :key="path" class="arrow" :d="path" :marker-end="`url(#${tip})`" />
       <g v-for="{ request, label, left, right, x, y } of drawn.boxes.slice(0, last + 1)" :key="left" class="box" :class="[request.f, { wrong: request.isWrong, open: request.outcome !== 'ok' }]">
         <rect :x="left" :y="y - SIZES.boxPx / 2" :width="right - left" :height="SIZES.boxPx" rx="4" />
         <text class="label" :x="x" :y="y">{{ label }}</text>
         <text class="note" :x="x" :y="y + 25">{{ noteOf(request) }}</text>
       </g>
+      <path v-for="{ path } of drawn.arrows.filter((each) => each.step <= last)" :key="path" class="arrow" :d="path" :marker-end="`url(#${tip})`" />
     </svg>
     <ol class="visually-hidden">
       <li v-for="(request, at) of requests" :key="at">{{ t('probe.client', { n: request.client }) }}: {{ labelOf(request) }} ({{ noteOf(request) }})</li>
