@@ -52,3 +52,17 @@ test('a member that is cut off says how old it is, and holds a session back unti
   await fault('heal')
   expect(await data('get cart --session ann --consistency causal --member n3')).toMatchObject({ exit: 0, value: 'milk', by: 'n3' })
 })
+
+test('writes on both sides of a partition become siblings, and a put with their context merges them', async () => {
+  const { data, fault } = await clusterOf('multi-primary')
+  await fault('partition', 'n1,n2/n3')
+  expect(await data('put cart milk --member n1 --session ann')).toMatchObject({ exit: 0, by: 'n1', consistency: 'causal' })
+  expect(await data('put cart eggs --member n3')).toMatchObject({ exit: 0, by: 'n3' })
+  for (const line of ['get cart --consistency strong', 'cas cart milk tea']) expect(await data(line)).toMatchObject({ exit: 6, error: { code: 'needs-agreement' } })
+  await fault('heal')
+  const { siblings, context = '' } = await data('get cart --member n3 --session ann')
+  expect(siblings).toMatchObject([{ member: 'n1', value: 'milk' }, { member: 'n3', value: 'eggs' }])
+  expect(await data(`put other tea --context ${context}`)).toMatchObject({ error: { code: 'bad-context' } })
+  expect(await data(`put cart both --context ${context} --member n2 --session ann`)).toMatchObject({ exit: 0 })
+  expect(await data('get cart --member n1 --session ann')).toMatchObject({ value: 'both', siblings: [{ member: 'n2' }] })
+})
