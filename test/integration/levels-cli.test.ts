@@ -62,6 +62,7 @@ test('writes on both sides of a partition become siblings, and a put with their 
   await fault('heal')
   const { siblings, context = '' } = await data('get cart --member n3 --session ann')
   expect(siblings).toMatchObject([{ member: 'n1', value: 'milk' }, { member: 'n3', value: 'eggs' }])
+  expect(await data('scan --member n3')).toMatchObject({ pairs: [{ key: 'cart', hasSiblings: true }] })
   expect(await data(`put other tea --context ${context}`)).toMatchObject({ error: { code: 'bad-context' } })
   expect(await data(`put cart both --context ${context} --member n2 --session ann`)).toMatchObject({ exit: 0 })
   expect(await data('get cart --member n1 --session ann')).toMatchObject({ value: 'both', siblings: [{ member: 'n2' }] })

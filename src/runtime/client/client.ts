@@ -72,11 +72,11 @@ export function operate(session: Session, operation: Operation, deadlineMs: numb
   return new Promise((resolve) => { session.operate(operation, deadlineMs, resolve) })
 }
 
-/** One read. */
-export function query(cluster: OperationClient, asked: Query, deadlineMs: number): Promise<OperationOutcome> {
+/** One read, or one look at the state of a member. */
+export function query(cluster: OperationClient, asked: Query, deadlineMs: number, kind: 'read' | 'look' = 'read'): Promise<OperationOutcome> {
   return new Promise((resolve) => {
     cluster.run({
-      kind: 'read', payload: encodeQuery(asked), repeatable: true, deadlineMs,
+      kind, payload: encodeQuery(asked), repeatable: true, deadlineMs,
       done: (outcome) => { resolve(outcome.kind === 'ok' ? operationOutcome(decodeReply(outcome.reply), false) : outcome) },
     })
   })

@@ -230,7 +230,7 @@ export class ClusterClient implements OperationClient {
   private expire(waiting: Waiting): void {
     const { isDirect, obstacle, connection, operation: { member } } = waiting
     if (!isDirect || mayHaveChanged(waiting)) this.giveUp(waiting, 'No answer came in time.', 'no-leader')
-    else if (connection?.isOpen === true) this.refuse(waiting, 'not-yet', obstacle ?? `${connection.member.nodeId} did not answer in time.`)
+    else if (connection?.isOpen === true) this.refuse(waiting, 'not-yet', obstacle ?? `${connection.member.nodeId} has not answered: it may be waiting for the session's writes, or for other members.`)
     else if (member === undefined) this.giveUp(waiting, 'No member answered in time.', 'not-yet')
     else this.giveUp(waiting, `${member} cannot be reached.`, 'member-down')
   }

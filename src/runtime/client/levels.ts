@@ -24,7 +24,7 @@ export function atLevel(client: OperationClient, { level, positions, member, lan
     outvoted: () => client.outvoted(),
     close: () => { client.close() },
     run: (operation) => {
-      if (operation.kind === 'look') return client.run(operation)
+      if (operation.kind === 'look') return client.run({ ...operation, member })
       client.run({
         ...operation, member, lane, demand: positions.demand(level),
         done: (outcome) => {

@@ -151,6 +151,15 @@ export async function holder(reached: Reached, lock: string): Promise<CarriedOut
   return ok(done(`${lock} is held by client ${clientId}, fencing token ${String(token)}; ${String(waiting.length)} waiting.`, { lock, holder: clientId, token, waiting: waiting.length }))
 }
 
+const SIBLING_MARKS_MAX = 1_000
+
+/** The keys of which one member knows siblings; none if it does not answer. */
+async function keysWithSiblings({ client, timeoutMs }: Reached, prefix: string): Promise<ReadonlySet<string>> {
+  const outcome = client.isLeaderless === true ? await query(client, { kind: 'conflicts', prefix, limit: SIBLING_MARKS_MAX }, client.nowMs() + timeoutMs, 'look') : null
+  const conflicts = outcome?.kind === 'answered' && outcome.reply.kind === 'conflicts' ? outcome.reply.conflicts : []
+  return new Set(conflicts.filter((each) => each.outcome === 'open').map(({ key }) => key))
+}
+
 /** One answer holds no more than its limit in bytes: further ones are asked for, each of its own moment. */
 export async function scan(reached: Reached, from: string, prefix: string, limit: number): Promise<CarriedOut> {
   const pairs: Pair[] = []
@@ -165,9 +174,10 @@ export async function scan(reached: Reached, from: string, prefix: string, limit
     next = `${last?.key ?? ''}\0`
   }
   const last = pairs.at(-1)?.key ?? ''
+  const open = await keysWithSiblings(reached, prefix)
   return ok({
-    outcome: 'done', text: pairs.length === 0 ? 'Nothing is there.' : columns(pairs.map(({ key, value }) => [onOneLine(key), onOneLine(valueText(value))])),
-    fields: { pairs: pairs.map(({ key, value }) => ({ key, ...valueFields(value) })), more },
+    outcome: 'done', text: pairs.length === 0 ? 'Nothing is there.' : columns(pairs.map(({ key, value }) => [onOneLine(key), `${onOneLine(valueText(value))}${open.has(key) ? '  (has siblings)' : ''}`])),
+    fields: { pairs: pairs.map(({ key, value }) => ({ key, ...valueFields(value), ...(open.has(key) && { hasSiblings: true }) })), more },
     ...(more ? { remark: `There are more after ${onOneLine(last)}; see --limit.` } : {}),
   })
 }

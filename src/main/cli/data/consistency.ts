@@ -51,10 +51,10 @@ function sourceFields(sources: readonly Source[]): NonNullable<Answer['fields']>
 }
 
 /** A command that names no level ends as unreachable while no member leads. */
-function orNotYet(result: CarriedOut, level: Level, { consistency, member }: ConsistencyOptions): CarriedOut {
+function orNotYet(result: CarriedOut, level: Level, { consistency, member }: ConsistencyOptions, clusterName: string): CarriedOut {
   if (result.ok || !(result.error.code === 'not-yet' || (result.error.code === 'unreachable' && consistency !== undefined))) return result
   const ways = ['Try again with a longer --timeout', ...(member === undefined ? [] : ['leave out --member']), ...(level === 'eventual' ? [] : ['read at a weaker --consistency'])]
-  return ok({ outcome: 'not-yet', text: `Not yet at level ${level}. ${result.error.message}`, hint: `${ways.join(', or ')}. \`quorate observe NAME\` shows who is missing.` })
+  return ok({ outcome: 'not-yet', text: `Not yet at level ${level}. ${result.error.message}`, hint: `${ways.join(', or ')}. \`quorate observe ${JSON.stringify(clusterName)}\` shows who is missing.` })
 }
 
 /** Carries `work` out at the level, in the session and at the member that the options name. */
@@ -77,7 +77,7 @@ export async function consistently(reached: ReachedCluster, options: Consistency
   const sources: Source[] = []
   const positions = session.value?.positions ?? new SessionPositions()
   const client = isPlain ? reached.client : atLevel(reached.client, { level: level.value, positions, member, onSource: (source) => sources.push(source) })
-  const result = orNotYet(await work({ ...reached, client }), level.value, options)
+  const result = orNotYet(await work({ ...reached, client }), level.value, options, cluster.name)
   const saved = session.value === null || sources.length === 0 ? ok() : await sessions.save(session.value, here)
   if (!result.ok) return result
   const fields = { ...result.value.fields, consistency: isPlain ? 'strong' : level.value, ...(session.value && { session: session.value.name }), ...sourceFields(sources) }
