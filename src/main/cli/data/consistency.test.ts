@@ -20,19 +20,20 @@ beforeEach(() => {
   return () => { rmSync(data, { recursive: true, force: true }) }
 })
 
-/** One `get` of a cluster that answers at position `writer: 1`. Returns its outcome, or the code of its refusal. */
-async function command(options: Omit<ConsistencyOptions, 'data'>, { id = 'sandbox-1', writer = 'n1', recoveries = 0, othersExist = true, nodes = NODES } = {}): Promise<string> {
+/** One `get` of a cluster that answers at position `writer: 1`. Returns its hint or outcome, or the code of its refusal. */
+async function command(options: Omit<ConsistencyOptions, 'data'>, { id = 'sandbox-1', writer = 'n1', recoveries = 0, othersExist = true, nodes = NODES, isBehind = false } = {}): Promise<string> {
   const source = { by: ['n1'], ageMs: 0, position: { lineage: lineageOf(id, recoveries), vector: new Map([[writer, 1]]) } }
   const client: OperationClient = {
     nowMs: () => 0, leader: () => null, setMembers: () => undefined, outvoted: () => new Map(), close: () => undefined,
     run: ({ demand, done }) => {
       demands.push(demand)
-      setImmediate(() => { done({ kind: 'ok', reply: encodeReply({ kind: 'value', value: Uint8Array.of(65) }), repeated: false, source }) })
+      if (isBehind) setImmediate(() => { done({ kind: 'failed', code: 'not-yet', message: 'n1 is behind.' }) })
+      else setImmediate(() => { done({ kind: 'ok', reply: encodeReply({ kind: 'value', value: Uint8Array.of(65) }), repeated: false, source }) })
     },
   }
   const state = { protocol: 'raft', options: {}, nodes, recoveries } as unknown as SandboxState
   const result = await consistently({ cluster: { id, name: 'demo' }, client, timeoutMs: 1, state, exists: () => Promise.resolve(othersExist) }, { ...options, data }, (reached) => get(reached, 'k'))
-  return result.ok ? result.value.outcome : result.error.code
+  return result.ok ? result.value.hint ?? result.value.outcome : result.error.code
 }
 
 const ANN = { session: 'ann', consistency: 'causal' } as const
@@ -67,3 +68,10 @@ test('members of an older version get plain requests only', async () => {
   expect([await command({ consistency: 'eventual' }, { nodes }), await command(ANN, { nodes })]).toEqual(['done', 'members-outdated'])
   expect(demands).toEqual([undefined])
 })
+
+test('a session that waits for writes of a removed member is told that they may be lost', async () => {
+  await command(ANN)
+  expect(await command(ANN, { isBehind: true })).toContain('longer --timeout')
+  await command(ANN, { writer: 'n7' })
+  expect(await command(ANN, { isBehind: true })).toContain('n7, which was removed')
+}, 60_000)

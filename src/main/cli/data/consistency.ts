@@ -1,7 +1,8 @@
 /** `--consistency`, `--session` and `--member`: what is refused before anything is sent, and what an answer says about its source. */
 import type { SandboxState } from '../../../contract/sandbox'
 import { fail, ok, type Result } from '../../../core/base'
-import { lineageOf, SessionPositions, type Level } from '../../../core/machine'
+import { memberOf } from '../../../core/clock'
+import { lineageOf, POSITION_STAMP, SessionPositions, type Level } from '../../../core/machine'
 import { levelsOf, offersLevel, PROTOCOLS } from '../../../core/protocols'
 import { atLevel, type Source } from '../../../runtime/client'
 import type { Answer } from './answer'
@@ -57,6 +58,14 @@ function orNotYet(result: CarriedOut, level: Level, { consistency, member }: Con
   return ok({ outcome: 'not-yet', text: `Not yet at level ${level}. ${result.error.message}`, hint: `${ways.join(', or ')}. \`quorate observe ${JSON.stringify(clusterName)}\` shows who is missing.` })
 }
 
+/** A removed member may have taken writes with it: then waiting does not help. */
+function withLossHint(answer: Answer, session: KeptSession | null, { nodes }: SandboxState): Answer {
+  const seen = session?.positions.seen
+  if (answer.outcome !== 'not-yet' || !seen || !('vector' in seen)) return answer
+  const gone = [...seen.vector.keys()].filter((name) => name !== POSITION_STAMP).map(memberOf).find((id) => !nodes.some(({ nodeId }) => nodeId === id))
+  return gone === undefined ? answer : { ...answer, hint: `The session has seen writes of ${gone}, which was removed. If this lasts, they are lost. ${beginAgain(session.name)}` }
+}
+
 /** Carries `work` out at the level, in the session and at the member that the options name. */
 export async function consistently(reached: ReachedCluster, options: ConsistencyOptions, work: (reached: Reached) => Promise<CarriedOut>): Promise<CarriedOut> {
   const { cluster, state } = reached
@@ -81,5 +90,5 @@ export async function consistently(reached: ReachedCluster, options: Consistency
   const saved = session.value === null || sources.length === 0 ? ok() : await sessions.save(session.value, here)
   if (!result.ok) return result
   const fields = { ...result.value.fields, consistency: isPlain ? 'strong' : level.value, ...(session.value && { session: session.value.name }), ...sourceFields(sources) }
-  return ok({ ...result.value, fields, ...(!saved.ok && { warning: `${saved.error.message} Its next reads may be older than this command.` }) })
+  return ok({ ...withLossHint(result.value, session.value, state), fields, ...(!saved.ok && { warning: `${saved.error.message} Its next reads may be older than this command.` }) })
 }
