@@ -22,7 +22,7 @@ export const memberOf = (writer: string): string => (writer.includes('+') ? writ
 
 export const numberOf = (vector: Vector, writer: string): number => vector.get(writer) ?? 0
 export const covers = (vector: Vector, { writer, number }: Dot): boolean => numberOf(vector, writer) >= number
-export const coversAll = (vector: Vector, other: Vector): boolean => missing(vector, other) === 0
+export const coversAll = (vector: Vector, other: Vector): boolean => vector === other || missing(vector, other) === 0
 
 /** Counts the writes that `other` names and `vector` does not. */
 export function missing(vector: Vector, other: Vector): number {

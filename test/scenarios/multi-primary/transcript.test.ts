@@ -17,6 +17,7 @@ function story(): (line: string) => string[] {
     return !isLost
   }
   const isolate = (id: string): string[] => {
+    group.wait(2)
     isolated = id
     group.wait(10)
     return []
@@ -41,6 +42,7 @@ function story(): (line: string) => string[] {
   }
   return (line) => {
     const [command = '', id = '', key = '', value = ''] = line.split(' ')
+    if (command === 'status') group.wait(2)
     return [...present(commands[command], line)(id, key, value), ...sent.splice(0)]
   }
 }

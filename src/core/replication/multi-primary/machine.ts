@@ -14,6 +14,8 @@ import type { Peer } from './peer'
 import { refusalOf, spokenOf } from './refusal'
 import { Transfers } from './transfer'
 
+const CONFIRM_AFTER_BYTES = 4096
+
 export const multiPrimaryProtocol = (options: MultiPrimaryOptions) => hostStore('multi-primary', (config, out) => new MultiPrimaryMachine(config, out, options))
 
 export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
@@ -88,7 +90,7 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
     const { member } = this
     switch (message.kind) {
       case 'updates':
-        peer.isOwedHave = true
+        peer.unconfirmedBytes += bytes
         return this.#inbox.take(message.updates)
       case 'have':
         warnOfClock(member, peer.id, message.wallMs)
@@ -106,8 +108,12 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
     member.settle()
     this.#desk.review()
     for (const peer of peers.values()) {
-      if (peer.isOwedHave) member.send(peer, this.#have(peer))
-      peer.isOwedHave = false
+      // No client waits for a confirmation, so it waits for the heartbeat unless the sender's window fills.
+      if (peer.isOwedHave || peer.unconfirmedBytes >= Math.min(CONFIRM_AFTER_BYTES, config.limits.inflightBytesMax)) {
+        member.send(peer, this.#have(peer))
+        peer.isOwedHave = false
+        peer.unconfirmedBytes = 0
+      }
       if (peer.said === null || member.isSilent(peer) || replica.backlog.count === 0) continue
       for (const updates of peer.batches(replica, config.limits)) member.send(peer, { kind: 'updates', updates })
     }

@@ -3,7 +3,7 @@ import { ByteWriter, readWhole, type ByteReader } from '../../base'
 import { readVector, writeVector, type Vector } from '../../clock'
 import { readOrigin, writeOrigin, type Origin } from '../../statemachine'
 import { readChange, readKeyState, readName, writeChange, writeKeyState, writeName, type Change, type KeyState } from '../keys'
-import { readRoster, writeRoster, type Roster } from './roster'
+import { readRoster, rosterBytes, type Roster } from './roster'
 
 export interface Update extends Origin {
   /** What its writer had applied. */
@@ -24,7 +24,7 @@ export interface Entry {
   readonly state: KeyState
 }
 
-/** The heartbeat, and the answer to updates. */
+/** The heartbeat, which also confirms updates. */
 export interface Have {
   readonly kind: 'have'
   /** Drawn at each start of the sender. `beat` counts these messages within it. */
@@ -87,7 +87,7 @@ export function encodeMessage(message: Message): Uint8Array {
     case 'have':
       for (const number of [message.run, message.beat, message.wallMs, message.yourRun, message.yourWallMs]) out.varint(number)
       for (const vector of [message.vector, message.forgotten, message.waiting]) writeVector(out, vector)
-      return writeRoster(out, message.roster).bytes
+      return out.raw(rosterBytes(message.roster)).bytes
     case 'want': return out.varint(message.transfer).varint(message.from).bytes
     case 'state':
       writeVector(out.varint(message.transfer).varint(message.from).byte(message.isLast ? 1 : 0), message.vector)

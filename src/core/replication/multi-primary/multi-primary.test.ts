@@ -27,6 +27,7 @@ it('keeps a bounded backlog for a member that is gone, then merges the state wit
   group.put('n3', 'k0', 'alone')
   group.operate('n1', { kind: 'delete', key: 'old' })
   for (let i = 0; i < 300; i++) group.put('n1', `k${i}`, 'many')
+  group.wait(2)
   expect(group.at('n1').member.replica.backlog.bytes).toBeLessThanOrEqual(4_000)
   expect(group.at('n1').describe()).toMatchObject({ store: { kept: { waitsFor: ['n3'] }, onlyHere: { updates: 0 } }, peers: [{ lag: { entries: 0n } }, { lag: { entries: 301n } }] })
   expect(group.at('n3').describe().store?.onlyHere.updates).toBe(1)

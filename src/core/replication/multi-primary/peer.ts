@@ -19,6 +19,8 @@ export class Peer {
   reached: Have | null = null
   heardAtTick = 0
   isOwedHave = true
+  /** Bytes of its updates since this member's last word to it. */
+  unconfirmedBytes = 0
   /** The word that is to be reached next: under load the newest one may never be. */
   #aim: Have | null = null
   readonly #streams = new Map<string, Stream>()
@@ -61,7 +63,8 @@ export class Peer {
   }
 
   /** Takes the updates that may be sent now, one list for each message. */
-  * batches({ backlog, writer: own }: Replica, limits: MachineLimits): Generator<Encoded[]> {
+  batches({ backlog, writer: own }: Replica, limits: MachineLimits): Encoded[][] {
+    const batches: Encoded[][] = []
     if (!this.#streams.has(own)) this.#streams.set(own, { sent: 0, stalledAt: -1 })
     for (const [writer, stream] of this.#streams) {
       const held = numberOf(this.vector, writer)
@@ -69,16 +72,14 @@ export class Peer {
       if (!first) continue
       const end = first.offset + (held === stream.stalledAt ? limits.appendBytesMax : limits.inflightBytesMax)
       stream.sent = Math.max(stream.sent, held)
-      let [batch, bytes]: [Encoded[], number] = [[], 0]
-      for (let next; (next = backlog.get(writer, stream.sent + 1)) && next.offset < end; stream.sent++) {
-        batch.push(next)
-        bytes += next.bytes.length
-        if (bytes < limits.appendBytesMax) continue
-        yield batch
-        batch = []
-        bytes = 0
+      for (let next, batchEnd = 0; (next = backlog.get(writer, stream.sent + 1)) && next.offset < end; stream.sent++) {
+        if (next.offset >= batchEnd) {
+          batches.push([])
+          batchEnd = next.offset + limits.appendBytesMax
+        }
+        batches.at(-1)?.push(next)
       }
-      if (batch.length > 0) yield batch
     }
+    return batches
   }
 }

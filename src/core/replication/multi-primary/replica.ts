@@ -5,7 +5,7 @@ import type { LogRecord, StoreConfig, StoreOutput } from '../../machine'
 import { changed, Keys, merge, NO_STATE, type ConflictPolicy, type KeyState } from '../keys'
 import { Backlog } from './backlog'
 import { decodeMessage, encodeMessage, readUpdate, type Encoded, type Part } from './messages'
-import { mergeRosters, readRoster, writeRoster, type Roster } from './roster'
+import { mergeRosters, readRoster, rosterBytes, type Roster } from './roster'
 
 /** These numbers are the format. Every record begins with the wall time at which it was written. */
 export const RECORDS = { update: 1, part: 2, roster: 3, writer: 4 } as const
@@ -82,7 +82,7 @@ export class Replica {
     const merged = mergeRosters(this.roster, roster)
     if (merged === this.roster) return false
     this.roster = merged
-    this.#write(RECORDS.roster, writeRoster(new ByteWriter(), merged).bytes)
+    this.#write(RECORDS.roster, rosterBytes(merged))
     return true
   }
 
@@ -109,7 +109,7 @@ export class Replica {
   }
 
   save(out: ByteWriter): void {
-    this.keys.save(writeRoster(writeVector(out.text(this.writer).varint(this.clock.last), this.applied), this.roster))
+    this.keys.save(writeVector(out.text(this.writer).varint(this.clock.last), this.applied).raw(rosterBytes(this.roster)))
   }
 
   load(reader: ByteReader): void {

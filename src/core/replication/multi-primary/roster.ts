@@ -1,5 +1,5 @@
 /** Who belongs. A name is never given twice and its stage only moves on, so rosters merge in any order and need no agreement. */
-import type { ByteReader, ByteWriter } from '../../base'
+import { ByteWriter, type ByteReader } from '../../base'
 
 /** A member that is `leaving` takes no writes, and still hands on those that it took. The order is the format. */
 const STAGES = ['member', 'leaving', 'removed'] as const
@@ -28,7 +28,17 @@ export function mergeRosters(roster: Roster, other: Roster): Roster {
   }, roster)
 }
 
-export const writeRoster = (out: ByteWriter, roster: Roster): ByteWriter => out.list(roster, ({ id, address, stage }) => out.byte(STAGES.indexOf(stage)).text(id).text(address))
+/** Every heartbeat carries the roster, which seldom changes. */
+const ENCODED = new WeakMap<Roster, Uint8Array>()
+
+export function rosterBytes(roster: Roster): Uint8Array {
+  const known = ENCODED.get(roster)
+  if (known) return known
+  const out = new ByteWriter()
+  const { bytes } = out.list(roster, ({ id, address, stage }) => out.byte(STAGES.indexOf(stage)).text(id).text(address))
+  ENCODED.set(roster, bytes)
+  return bytes
+}
 
 export function readRoster(reader: ByteReader): Roster {
   const roster = reader.list(() => {
