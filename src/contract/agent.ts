@@ -121,7 +121,7 @@ const control: v.GenericSchema<unknown, Control> = v.variant('kind', [
     kind: v.literal('change-members'), mode: v.picklist(['auto', 'joint', 'single']),
     changes: list(v.variant('kind', [
       v.object({ kind: v.literal('set'), id: name, address: name, member: v.picklist(MEMBER_KINDS), promote: v.boolean() }),
-      v.object({ kind: v.literal('remove'), id: name }),
+      v.object({ kind: v.literal('remove'), id: name, isRunning: v.exactOptional(v.boolean()) }),
     ])),
   }),
 ])

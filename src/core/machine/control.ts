@@ -7,7 +7,8 @@ export type MemberKind = (typeof MEMBER_KINDS)[number]
 export type MemberChange =
   /** Adds a member, or changes what an existing one is. `promote`: a learner that becomes a voter by itself once it has caught up. */
   | { readonly kind: 'set'; readonly id: string; readonly address: string; readonly member: MemberKind; readonly promote: boolean }
-  | { readonly kind: 'remove'; readonly id: string }
+  /** `isRunning`: its process is alive. Where each member takes writes, it is then not given up for its silence. */
+  | { readonly kind: 'remove'; readonly id: string; readonly isRunning?: boolean }
 
 export type Control =
   /** To the most up-to-date voter where `to` is null. */

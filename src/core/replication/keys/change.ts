@@ -7,7 +7,7 @@ import {
 import { openContext } from './context'
 import { byDot, isIn, nameOf, sumOf, withinSafe, type KeyRules, type KeyState } from './key-state'
 
-/** A member takes no write that adds a sibling beyond these. Members that cannot hear each other may each fill a key this far. */
+/** A member takes no write that grows a key beyond these. Members that cannot hear each other may each fill a key this far. */
 export const SIBLINGS_MAX = 32
 export const SIBLINGS_BYTES_MAX = 512 * 1024
 
@@ -50,10 +50,12 @@ function writeOf(state: KeyState, value: Uint8Array | null, seen: Vector | null,
   if (seen === null) return { kind: 'write', value, seen }
   if (conflicts === 'last-write') return { kind: 'write', value, seen: seen.size === 0 ? null : join(state.context, seen) }
   const beside = state.versions.filter((version) => version.value !== null && !covers(seen, version.dot))
-  const bytes = beside.reduce((sum, version) => sum + (version.value?.length ?? 0), value?.length ?? 0)
-  const addsSibling = beside.length > 0 && beside.length === state.versions.length
-  return addsSibling && (beside.length >= SIBLINGS_MAX || bytes > SIBLINGS_BYTES_MAX) ? 'limit-reached' : { kind: 'write', value, seen }
+  const isTooMany = beside.length >= Math.max(SIBLINGS_MAX, state.versions.length)
+  const isTooLarge = beside.length > 0 && bytesOf(beside) + (value?.length ?? 0) > Math.max(SIBLINGS_BYTES_MAX, bytesOf(state.versions))
+  return isTooMany || isTooLarge ? 'limit-reached' : { kind: 'write', value, seen }
 }
+
+const bytesOf = (versions: readonly Version[]): number => versions.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
 
 const shareOf = ({ versions }: KeyState, writer: string): number => sumOf(versions.filter(({ dot }) => dot.writer === writer))
 const isElement = ({ value }: Version, element: Uint8Array): boolean => value?.length === element.length && value.every((byte, i) => byte === element[i])

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { ByteReader, ByteWriter, readWhole, seededRandom, utf8Encode } from '../../base'
 import { numberOf } from '../../clock'
 import { decodeReply, encodeReply } from '../../statemachine'
-import { SIBLINGS_MAX } from './change'
+import { SIBLINGS_BYTES_MAX, SIBLINGS_MAX } from './change'
 import { SETTLED_MAX } from './conflicts'
 import { answerOf, changed, changeOf, Keys, merge, NO_STATE, openContext, readKeyState, writeKeyState, type KeyRules, type KeyState, type StoreOperation } from './index'
 
@@ -53,6 +53,12 @@ it('a key takes no sibling beyond its limit, and can still be joined', () => {
   for (let i = 0; i < SIBLINGS_MAX; i++) state = after(state, 'n1', PUT)
   expect(changeOf(state, PUT, 'n1', RULES)).toBe('limit-reached')
   expect(after(state, 'n1', { kind: 'replace', key, value, context: contextOf(state) }).versions).toHaveLength(1)
+})
+
+it('a key does not outgrow its bytes by trading small siblings for large ones', () => {
+  const first = after(NO_STATE, 'n1', PUT)
+  const large = new Uint8Array(SIBLINGS_BYTES_MAX / 2 + 1)
+  expect(changeOf(after(first, 'n1', { kind: 'put', key, value: large }), { kind: 'replace', key, value: large, context: contextOf(first) }, 'n1', RULES)).toBe('limit-reached')
 })
 
 it('the latest settled conflicts say what won and why, also after a snapshot', () => {

@@ -1,9 +1,11 @@
 /** The requests of clients. Each is answered from this member's own state, once that covers the position of its session. */
-import { coversAll, EMPTY_VECTOR, HybridClock, missing, numberOf, vectorOf, type Vector } from '../../clock'
+import { coversAll, EMPTY_VECTOR, HybridClock, memberOf, missing, numberOf, vectorOf, type Vector } from '../../clock'
 import { POSITION_STAMP, type StoreOutcome, type StoreRequest } from '../../machine'
 import { BARE, encodeReply } from '../../statemachine'
 import { changeOf, nameChanged, readRequest, replyTo, type Write } from '../keys'
 import type { Member } from './member'
+import type { Have } from './messages'
+import { stageOf } from './roster'
 
 /** What a writer in a position weighs in memory. */
 const WRITER_BYTES = 64
@@ -34,7 +36,8 @@ export class Desk {
     const after = new Map(position)
     after.delete(POSITION_STAMP)
     const attempt = (): StoreOutcome | null => {
-      if (!member.isServing || !coversAll(replica.applied, after)) return null
+      if (!member.isServing) return null
+      if (!coversAll(replica.applied, after)) return this.#isLost(after) ? { kind: 'other-lineage' } : null
       return asked.kind === 'write' ? this.#write(asked, numberOf(position, POSITION_STAMP)) : this.#answered(encodeReply(replica.keys.answer(asked.query)), replica.applied, this.#ageMs())
     }
     const outcome = attempt()
@@ -54,6 +57,15 @@ export class Desk {
       this.#member.out.answer(token, outcome ?? { kind: 'not-yet' })
       this.#bytes -= bytes
       return false
+    })
+  }
+
+  /** True if the position names an update that went with a removed member. */
+  #isLost(after: Vector): boolean {
+    const { replica: { applied, roster }, peers } = this.#member
+    return [...after].some(([writer, number]) => {
+      const lacks = (held: Pick<Have, 'vector' | 'roster'> | null): boolean => held !== null && numberOf(held.vector, writer) < number && stageOf(held.roster, memberOf(writer)) === 'removed'
+      return lacks({ vector: applied, roster }) && [...peers.values()].every(({ said }) => lacks(said))
     })
   }
 

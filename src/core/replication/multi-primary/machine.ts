@@ -12,6 +12,7 @@ import { changeMembers } from './membership'
 import { decodeMessage, type Have, type Message } from './messages'
 import type { Peer } from './peer'
 import { refusalOf, spokenOf } from './refusal'
+import { stageOf } from './roster'
 import { Transfers } from './transfer'
 
 const CONFIRM_AFTER_BYTES = 4096
@@ -68,6 +69,8 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
     const { member } = this
     const message = decodeMessage(bytes)
     if (message === null) return null
+    // All members that this one knew may have been replaced while it was away.
+    if (message.kind === 'have' && stageOf(member.replica.roster, from) === undefined && stageOf(message.roster, from) !== undefined) member.learn(message.roster)
     const peer = member.peers.get(from)
     // A new member may speak, and be spoken of, before a heartbeat has introduced it.
     if (!peer) return 'stranger'
@@ -108,8 +111,10 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
     member.settle()
     this.#desk.review()
     for (const peer of peers.values()) {
+      // A heartbeat introduces its sender, so a node that nobody has added yet only answers.
+      if (!member.isFilled && peer.said === null) continue
       // No client waits for a confirmation, so it waits for the heartbeat unless the sender's window fills.
-      if (peer.isOwedHave || peer.unconfirmedBytes >= Math.min(CONFIRM_AFTER_BYTES, config.limits.inflightBytesMax)) {
+      if (peer.isOwedHave || peer.unconfirmedBytes >= Math.min(CONFIRM_AFTER_BYTES, config.limits.appendBytesMax, config.limits.inflightBytesMax)) {
         member.send(peer, this.#have(peer))
         peer.isOwedHave = false
         peer.unconfirmedBytes = 0

@@ -64,6 +64,7 @@ it('raises an alarm about a clock that is an hour ahead, and gives later writes 
   group.aheadMs.set('n3', 3_600_000)
   group.put('n3', 'k', 'early')
   group.put('n1', 'k', 'later')
+  group.wait(2)
   expect([group.get('n3', 'k'), ...group.alarms]).toEqual(['later', 'clock-ahead'])
   expect(group.at('n1').member.replica.keys.get('rk').versions[0]?.stamp).toBeGreaterThan(3_600_000_000)
 })
@@ -87,7 +88,7 @@ it('lets a new member serve once it is filled', () => {
   expect(['n1', 'n4'].map((id) => group.get(id, 'k'))).toEqual(['tea | cup', 'tea | cup'])
 })
 
-it('removes a member that can be heard only after its last write has arrived, and a silent one at once', () => {
+it('removes a member that can be heard only after its last write has arrived, and a silent one only if it is down', () => {
   const group = groupOf()
   group.passes = ({ kind }) => kind !== 'updates'
   group.put('n3', 'k', 'last')
@@ -100,10 +101,25 @@ it('removes a member that can be heard only after its last write has arrived, an
   group.cutOff('n2')
   group.put('n1', 'other', 'kept')
   group.wait()
+  expect(change(group, 'n1', { kind: 'remove', id: 'n2', isRunning: true }).kind).toBe('refused')
   expect(change(group, 'n1', { kind: 'remove', id: 'n2' }).kind).toBe('done')
+  expect(group.get('n1', 'k', 'causal', new Map([['n2', 1]]))).toBe('other-lineage')
   group.start('n1')
   group.wait()
   expect(group.at('n1').describe()).toMatchObject({ members: [{ id: 'n1' }], store: { kept: { updates: 0 } } })
+})
+
+it('finds the cluster again after all members that it knew were replaced', () => {
+  const group = groupOf()
+  group.cutOff('n3')
+  group.start('n4')
+  change(group, 'n1', { kind: 'set', id: 'n4', address: 'n4', member: 'voter', promote: false })
+  group.wait()
+  group.put('n3', 'k', 'tea')
+  group.put('n4', 'k', 'cup')
+  group.passes = ({ from, to }) => from > 'n2' && to > 'n2'
+  group.wait()
+  expect(['n3', 'n4'].map((id) => group.get(id, 'k'))).toEqual(['tea | cup', 'tea | cup'])
 })
 
 it('drops and reports frames that cannot be true', () => {

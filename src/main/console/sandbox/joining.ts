@@ -1,7 +1,7 @@
 /** A node is started for a group and joins it, or leaves it and is removed. */
 import type { Result } from '../../../core/base'
 import { fail, ok, present } from '../../../core/base'
-import type { MemberKind } from '../../../core/machine'
+import type { MemberChange, MemberKind } from '../../../core/machine'
 import { PROTOCOLS } from '../../../core/protocols'
 import type { Cluster } from './cluster'
 import type { ClusterFile, ClusterFileMember } from './cluster-file'
@@ -77,10 +77,15 @@ export function memberAddress(cluster: Cluster, nodeId: string): string {
   return `${host}:${port}`
 }
 
+export function removalOf(cluster: Cluster, id: string): MemberChange {
+  const state = cluster.node(id)?.state
+  return { kind: 'remove', id, ...(PROTOCOLS[cluster.protocol].leaderless === true && { isRunning: state === 'running' || state === 'paused' }) }
+}
+
 export async function removeMember(cluster: Cluster, nodeId: string): Promise<Changed> {
   if (cluster.file.nodes.length === 1) return fail('group-refused', 'The only node cannot be removed.', 'Delete the cluster instead.')
   const ask = async (): Promise<Result<null, ControlCode>> => {
-    const asked = await cluster.control({ kind: 'change-members', mode: 'auto', changes: [{ kind: 'remove', id: nodeId }] })
+    const asked = await cluster.control({ kind: 'change-members', mode: 'auto', changes: [removalOf(cluster, nodeId)] })
     // What the group does not know any more has gone before, unheard: only what is left of it here goes now.
     return !asked.ok && asked.error.code === 'no-such-member' ? ok(null) : asked
   }

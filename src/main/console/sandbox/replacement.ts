@@ -15,7 +15,7 @@ import type { Place } from '../hosts'
 import type { Cluster } from './cluster'
 import { placeSchema } from './cluster-file'
 import { mayPass } from './controls'
-import { addMember, memberAddress, nextNode, removeMember, startJoining, type MemberCode } from './joining'
+import { addMember, memberAddress, nextNode, removalOf, removeMember, startJoining, type MemberCode } from './joining'
 import { SANDBOX_LIMITS } from './limits'
 import { committedAmong, hasCaughtUp, leaderOf } from './rollout-rules'
 
@@ -70,7 +70,7 @@ function exchanging(cluster: Cluster, swap: Swap, isResumed: boolean): Step['run
     const changes: readonly MemberChange[] = [
       // A learner stays one.
       ...(kind === 'learner' ? [] : [{ kind: 'set' as const, id: by, address: memberAddress(cluster, by), member: kind, promote: false }]),
-      { kind: 'remove', id: old },
+      removalOf(cluster, old),
     ]
     const changed = await cluster.control({ kind: 'change-members', mode: kind === 'learner' ? 'auto' : 'joint', changes })
     if (changed.ok || (mayBeDone && changed.error.code === 'no-such-member')) return ok('done')
