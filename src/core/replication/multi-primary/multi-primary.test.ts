@@ -23,6 +23,7 @@ it('hands on the updates of a member that died after it told only one', () => {
 it('keeps a bounded backlog for a member that is gone, then merges the state with what that member wrote meanwhile', () => {
   const group = groupOf()
   group.put('n1', 'old', 'x')
+  group.wait(2)
   group.cutOff('n3')
   group.put('n3', 'k0', 'alone')
   group.operate('n1', { kind: 'delete', key: 'old' })
