@@ -19,5 +19,5 @@ const points = computed(() => {
 </template>
 
 <style scoped>
-svg { display: block; width: 100%; height: 40px; }
+svg { display: block; width: 100%; height: 34px; }
 </style>

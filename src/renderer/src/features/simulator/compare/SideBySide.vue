@@ -117,7 +117,9 @@ watch(comparison.choices, () => comparison.run())
 table { width: 100%; border-collapse: collapse; table-layout: fixed; }
 th, td { padding: var(--space-1) var(--space-3); text-align: right; }
 thead th { font-size: var(--text-s); vertical-align: bottom; }
-tbody tr { height: 52px; border-top: 1px solid var(--line); }
+thead th:not(.kind, .strip) { padding-left: 0; }
+tbody tr { height: 41px; border-top: 1px solid var(--line); }
+tbody th, tbody td { padding-block: 0; }
 small { display: block; color: var(--text-3); font-size: var(--text-s); font-weight: var(--weight-normal); }
 .kind, .strip, .open { text-align: left; }
 .kind { width: 16%; }
