@@ -80,7 +80,7 @@ describe('without a leader', () => {
     ['quorums, no side large enough', leaderless(2, 2, { cutOff: ['n1'], down: ['n2'] }), 'no-quorum', -1, 'quorum-lost,link-failed', 'a request reaches only 1.'],
     ['too few for a read', leaderless(3, 1, { down: ['n2'] }), 'no-quorum', -1, 'quorum-lost', 'Reads and strong writes have stopped.'],
     ['primaries, partitioned', leaderless(1, 1, { cutOff: ['n3'] }, ALONE), 'at-risk', 2, 'link-failed', 'Each side takes its own, so conflicts may follow. n3 is cut off from the others; can lose 2 more. 27 acknowledged updates are on one disk only.'],
-    ['primaries, healed', leaderless(1, 1, {}, SIBLINGS), 'quorate', 2, '', '4 keys have siblings to merge.'],
+    ['primaries, healed', leaderless(1, 1, {}, SIBLINGS), 'quorate', 2, '', 'There are siblings to merge in 4 keys.'],
   ])('%s', (_, moment, state, canLose, issues, words) => {
     expect(told(moment)).toEqual([state, canLose, issues, expect.stringContaining(words)])
   })
@@ -105,6 +105,6 @@ describe('without a leader', () => {
   test('history keeps what was on one disk, and when siblings came and went', () => {
     expect(leaderless(1, 1, {}, ALONE).observations.flatMap(samplesOf).filter(({ metric }) => metric === 'updates-on-one-disk').map(({ value }) => value)).toEqual([0, 0, 27])
     const [calm, conflicting] = [leaderless(1, 1), leaderless(1, 1, {}, SIBLINGS)]
-    expect([...events(calm, conflicting), ...events(conflicting, calm)]).toEqual(['4 keys have siblings to merge.', 'No key has siblings any more.'])
+    expect([...events(calm, conflicting), ...events(conflicting, calm)]).toEqual(['There are siblings to merge in 4 keys.', 'No key has siblings any more.'])
   })
 })

@@ -35,7 +35,7 @@ export const ENGLISH = {
   'waits.quorums': 'A write needs {write} of {voters} members and a read {read}, but a request reaches only {agreeing}.',
   'store.on-one-disk': '{count} acknowledged update is on one disk only. | {count} acknowledged updates are on one disk only.',
   'store.stranded': 'When last heard, {names} alone held {count} acknowledged update. | When last heard, {names} alone held {count} acknowledged updates.',
-  'store.conflicts': '{count} key has siblings to merge. | {count} keys have siblings to merge.',
+  'store.conflicts': 'There are siblings to merge in {count} key. | There are siblings to merge in {count} keys.',
   'margin.votes.more': 'Can lose {canLose} more: {needed} of {voters} must agree on who belongs.',
   'margin.votes.none': 'Losing one more stops writes: {needed} of {voters} must agree on who belongs.',
   'margin.members.more': 'Can lose {canLose} more: one member with the data must be left.',

@@ -3,6 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
+import { PROTOCOL_NAMES, PROTOCOLS } from '../../../../core/protocols'
 import { useClusterMoment, useClusters, useDerivation, useIncidents, useRanking, useTime } from '../../composables'
 import NeedMark from '../../composables/ranking/NeedMark.vue'
 import StateSentence from '../../composables/ranking/StateSentence.vue'
@@ -21,6 +22,7 @@ const incidents = useIncidents()
 const time = useTime()
 const ranking = useRanking()
 const cluster = computed(() => clusters.byId(props.clusterId))
+const protocol = computed(() => PROTOCOL_NAMES.find((name) => PROTOCOLS[name].title === cluster.value?.engine))
 const status = computed(() => ranking.statusOf(props.clusterId))
 const { moment } = useClusterMoment(() => props.clusterId)
 const isSilenced = computed(() => status.value !== null && status.value.need !== 'well' && ranking.isSilenced(props.clusterId))
@@ -42,7 +44,7 @@ const tabs = computed(() => pagesOf(cluster.value, store.value !== undefined || 
     <header class="head" :class="{ critical: cluster.critical }">
       <div class="title">
         <h1>{{ cluster.name }}</h1>
-        <span class="faint">{{ cluster.engine }}</span>
+        <span class="faint">{{ protocol ? t(`simulator.protocols.${protocol}`) : cluster.engine }}</span>
         <Badge v-if="cluster.critical" tone="lost" outline>{{ t('shell.header.critical') }}</Badge>
         <StaleBadge v-if="stale" :at-ms="heardAtMs" :now-ms="time.viewMs" />
         <ClusterMenu :cluster="cluster" />

@@ -29,7 +29,7 @@ const unknownOf = ({ inForce }: OptionRow): string => (inForce.kind === 'unknown
         <caption class="visually-hidden">{{ t('options.caption') }}</caption>
         <thead><tr><th v-for="column of (['option', 'inForce', 'change'] as const)" :key="column" scope="col">{{ t(`options.columns.${column}`) }}</th></tr></thead>
         <tbody>
-          <tr v-for="[key, text] of ([['protocol', PROTOCOLS[state.protocol].title], ['machine', t(PROTOCOLS[state.protocol].leaderless ? 'options.store' : 'options.machine')]] as const)" :key="key">
+          <tr v-for="[key, text] of ([['protocol', t(`simulator.protocols.${state.protocol}`)], ['machine', t(PROTOCOLS[state.protocol].leaderless ? 'options.store' : 'options.machine')]] as const)" :key="key">
             <th scope="row">{{ t(`options.names.${key}`) }}</th>
             <td class="value wrap">{{ text }}</td>
             <td class="how">{{ t('options.changes.fixed') }} <small>{{ t(`options.why.${key}`) }}</small></td>

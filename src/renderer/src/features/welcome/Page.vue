@@ -127,7 +127,7 @@ const startText = computed(() => {
           :error="hostsMissing ? t('hosts.form.missing') : null" :is-port-wrong="isPortWrong" :under-way="busy || failure !== null" :busy="busy"
         />
         <Field :label="t('welcome.local.protocol')" :hint="t(`welcome.local.protocols.${protocol}`)">
-          <Segmented v-model="protocol" class="kinds" :label="t('welcome.local.protocol')" :options="PROTOCOL_NAMES.map((value) => ({ value, text: PROTOCOLS[value].title }))" />
+          <Segmented v-model="protocol" class="kinds" :label="t('welcome.local.protocol')" :options="PROTOCOL_NAMES.map((value) => ({ value, text: t(`simulator.protocols.${value}`) }))" />
         </Field>
         <div class="fields">
           <Field :label="sizeLabel" :hint="tolerance">

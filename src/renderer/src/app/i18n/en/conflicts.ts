@@ -1,5 +1,5 @@
 export default {
-  open: 'Wait for you', settled: 'Settled', filter: 'Keys that begin with', more: 'There are more. Type the beginning of a key to find them.',
+  open: 'Waiting for you', settled: 'Settled', filter: 'Keys that begin with', more: 'There are more. Type the beginning of a key to find them.',
   none: 'No conflicts', noneSuch: 'No conflict of such a key', noneHint: 'A conflict comes of two writes of one key, of which neither has seen the other. Counters and sets never conflict.',
   unavailable: 'The conflicts cannot be read', stale: 'What is shown may be out of date', unheard: 'No answer from {names}: there may be other conflicts.',
   verdicts: {

@@ -25,7 +25,7 @@ export default {
     unconfirmed: '{amount} not confirmed', oldestAgo: 'oldest {span}', requests: 'own requests a second', cost: 'What losing a disk would cost',
     costNote: 'acknowledged updates that only one disk holds', onlyOn: 'only on {name}', peak: 'Most in this stretch: {amount}, only on {name}, at {at}.',
     oneDisk: 'On one disk only', diskOf: 'Disk of', oldest: 'Oldest', safe: 'A write is acknowledged only once {write} disks hold it.',
-    unsafe: 'A write is acknowledged once one disk holds it. Until it reaches a second, it is lost with that disk.',
+    unsafe: 'A write is acknowledged once one disk holds it. Until it reaches another, it would be lost with that disk.',
     heldUp: 'Forgetting waits for {names}.', heldUpText: 'Updates are kept until every member has them: {amount} so far.',
   },
   leaderless: {
