@@ -14,6 +14,8 @@ export interface Origin {
   readonly isShortened: boolean
 }
 const DRAWN: Origin = { isBeyond: false, isShortened: false }
+/** Midnight of a day, in the clock's time: a simulation begins at 00:00:00. */
+const originMs = new Date(2000, 0, 1).getTime()
 
 export const useSimulator = defineStore('simulator', () => {
   const choices = ref<Choices>(FIRST_CHOICES)
@@ -25,8 +27,6 @@ export const useSimulator = defineStore('simulator', () => {
   const shortest = shallowRef<ShortestRun | null>(null)
   const isExplaining = ref(false)
   const origin = ref<Origin>(DRAWN)
-  /** Midnight of a day, in the clock's time: a simulation begins at 00:00:00. */
-  const originMs = new Date(2000, 0, 1).getTime()
   const atEnd = computed(() => frame.value !== null && frame.value.isDone && frame.value.nowMs >= frame.value.seenToMs)
   const link = new SimulatorLink(receive)
   const player = usePlayer({ show: (atMs) => { link.goTo(atMs) }, isBusy: () => !link.isIdle, shownMs: () => frame.value?.nowMs ?? 0 })
