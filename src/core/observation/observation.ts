@@ -130,6 +130,8 @@ export type Route = 'star' | 'line'
 
 /** How many conflicts an observation names at most, and how much of each key. */
 export const CONFLICTS_TOLD = { countMax: 16, keyCharactersMax: 128 } as const
+/** The keys of a probe begin so. Their settled conflicts are not kept: they would push out those of the user. */
+export const PROBE_PREFIX = 'quorate-probe/'
 
 /** A key with siblings. Observations are recorded, so they hold no values. */
 export interface ConflictBrief {

@@ -1,7 +1,7 @@
 /** The conflicts that one member has seen: all that are open, and the latest that were settled. They are no part of the replicated state. */
 import { ByteWriter, type ByteReader } from '../../base'
 import { covers } from '../../clock'
-import { CONFLICTS_TOLD, type ConflictBrief, type StoreObservation } from '../../observation'
+import { CONFLICTS_TOLD, PROBE_PREFIX, type ConflictBrief, type StoreObservation } from '../../observation'
 import { LIST_BYTES_MAX, readConflict, writeConflict, type Conflict, type Excerpt, type Reply, type Version } from '../../statemachine'
 import { lastWrite, shown, type ConflictPolicy, type KeyState } from './key-state'
 
@@ -33,7 +33,7 @@ export class Conflicts {
     }
     this.open.delete(key)
     const winner = lastWrite(versions)
-    if (!winner) return
+    if (!winner || key.startsWith(PROBE_PREFIX)) return
     if (open) this.#settle({ key, outcome: 'joined', sinceMs: open.sinceMs, versions: open.versions.map(excerptOf), winner: excerptOf(winner) })
     else if (versions.some(({ value }) => value !== null) && versions.some(({ dot }) => !covers(before.context, dot))) {
       const isTie = versions.some((version) => version !== winner && version.stamp === winner.stamp)

@@ -2,6 +2,7 @@
 import { randomBytes, randomInt } from 'node:crypto'
 import { PROBE_LIMITS, type ProbeNews, type ProbePlan, type ProbeRun, type ProbeSettings } from '../../../contract/probe'
 import { seededRandom } from '../../../core/base'
+import { PROBE_PREFIX } from '../../../core/observation'
 import { optionsOf } from '../../../core/protocols'
 import { electionMsOf, makeFaults } from './faults'
 import type { Clients, Target } from './target'
@@ -34,7 +35,7 @@ export class Run {
     this.onChange = onChange
     this.state = {
       clusterId: target.state().clusterId, settings, phase: 'starting', startedAtMs: nowMs(), elapsedMs: 0, counts: { ok: 0, failed: 0, unknown: 0 }, rates: [], faults: [],
-      isCancelled: false, trouble: null, finding: null, smallestLines: '', prefix: `quorate-probe/${randomBytes(4).toString('hex')}/`, keysLeft: 0, files: { history: null, smallest: null },
+      isCancelled: false, trouble: null, finding: null, smallestLines: '', prefix: `${PROBE_PREFIX}${randomBytes(4).toString('hex')}/`, keysLeft: 0, files: { history: null, smallest: null },
     }
     this.ended = this.carryOut().catch((error: unknown) => this.giveUp(String(error))).then(() => this.finish())
   }
@@ -77,7 +78,8 @@ export class Run {
     // What was recorded is judged all the same: a member that does not come back may be the sign of a bug.
     this.change({ phase: 'settling', ...(!signal.aborted && { elapsedMs: this.state.settings.seconds * 1_000 }), trouble: this.state.trouble ?? stays })
     const { faults, nodes } = target.state()
-    const isWhole = faults.length === 0 && nodes.every(({ state }) => state === 'running')
+    // On a busy machine, the member that was killed last is still starting.
+    const isWhole = faults.length === 0 && nodes.every(({ state }) => state === 'running' || state === 'starting')
     started.value.post({ kind: 'end-probe', cluster: signal.aborted ? 'given-up' : isWhole ? 'whole' : 'disturbed' })
     await this.until(() => this.state.keysLeft !== null)
     if (!signal.aborted) this.change({ phase: 'judging' })
