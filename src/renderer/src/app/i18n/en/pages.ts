@@ -18,7 +18,7 @@ export default {
       append: 'append', 'append-request': 'append', 'append-response': 'append reply', heartbeat: 'heartbeat', 'heartbeat-request': 'heartbeat', 'heartbeat-response': 'heartbeat reply',
       'vote-request': 'vote request', 'vote-response': 'vote', 'pre-vote-request': 'pre-vote request', 'pre-vote-response': 'pre-vote', snapshot: 'snapshot', 'timeout-now': 'leader transfer', forward: 'forwarded',
       have: 'heartbeat', read: 'read', has: 'read reply', store: 'store', stored: 'stored', repair: 'read repair', hint: 'hinted handoff', digest: 'digest', differs: 'digest reply', state: 'state',
-      updates: 'updates', want: 'state request', alive: 'heartbeat', entries: 'append', behind: 'append refused',
+      updates: 'updates', want: 'state request', alive: 'heartbeat', behind: 'append refused',
       'pre-prepare': 'pre-prepare', prepare: 'prepare', commit: 'commit', checkpoint: 'checkpoint', 'view-change': 'view change', 'new-view': 'new view', request: 'request', status: 'status',
       promise: 'promise', accept: 'accept', accepted: 'accepted', chosen: 'chosen', confirm: 'confirm', confirmed: 'confirmed', decided: 'decided', learn: 'learn', refusal: 'refusal',
       'read-request': 'read', 'read-response': 'read reply', 'snapshot-offer': 'snapshot offer', 'snapshot-request': 'snapshot request', 'snapshot-chunk': 'snapshot part', 'snapshot-response': 'snapshot reply',

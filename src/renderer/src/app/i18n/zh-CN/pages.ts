@@ -21,7 +21,7 @@ export default {
       append: '追加', 'append-request': '追加', 'append-response': '追加应答', heartbeat: '心跳', 'heartbeat-request': '心跳', 'heartbeat-response': '心跳应答',
       'vote-request': '投票请求', 'vote-response': '投票', 'pre-vote-request': '预投票请求', 'pre-vote-response': '预投票', snapshot: '快照', 'timeout-now': '领导权转移', forward: '转发',
       have: '心跳', read: '读取', has: '读取应答', store: '存储', stored: '已存储', repair: '读修复', hint: '提示移交', digest: '摘要', differs: '摘要应答', state: '状态',
-      updates: '更新', want: '状态请求', alive: '心跳', entries: '追加', behind: '追加被拒',
+      updates: '更新', want: '状态请求', alive: '心跳', behind: '追加被拒',
       'pre-prepare': '预准备', prepare: '准备', commit: '提交', checkpoint: '检查点', 'view-change': '视图变更', 'new-view': '新视图', request: '请求', status: '状态',
       promise: '承诺', accept: '接受请求', accepted: '已接受', chosen: '已选定', confirm: '确认请求', confirmed: '已确认', decided: '已决定', learn: '学习请求', refusal: '拒绝',
       'read-request': '读取', 'read-response': '读取应答', 'snapshot-offer': '快照提供', 'snapshot-request': '快照请求', 'snapshot-chunk': '快照分块', 'snapshot-response': '快照应答',
