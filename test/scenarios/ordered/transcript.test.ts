@@ -6,7 +6,7 @@ import { decodeMessage } from '../../../src/core/replication/ordered'
 import type { Packet } from '../../group/group'
 import { Story } from './story'
 
-const FILE = path.join(import.meta.dirname, 'old-head-returns.txt')
+const FILE = path.join(import.meta.dirname, 'former-head-returns.txt')
 
 const entryText = (index: number, epoch: number, data: Uint8Array | null): string => `${index}@${epoch}${data?.length ? `:${utf8Decode(data)}` : ''}`
 
