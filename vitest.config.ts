@@ -9,7 +9,7 @@ const MOCKING = globSync(UNIT, { cwd: import.meta.dirname }).filter((file) => re
 /** They measure time, or need a leader to stay in office under load. All other stories wait more than they work, and run side by side. */
 const ALONE = ['adversity', 'crash', 'etcd', 'large-answers', 'late-console', 'members', 'options', 'pbft', 'probe-kinds', 'serve', 'serve-recording', 'strangers/*'].map((name) => `test/integration/${name}.test.ts`)
 /** Real processes on a slow machine. */
-const PATIENT = { environment: 'node', testTimeout: 300_000, hookTimeout: 120_000, globalSetup: './test/integration/support/bundle.ts' } as const
+const PATIENT = { environment: 'node', globalSetup: './test/integration/support/bundle.ts' } as const
 
 const { module: { plantedBugs } } = await runnerImport<{ plantedBugs: () => Plugin }>('./test/simulation/planted/plugin.ts')
 const { module: { bundledTests } } = await runnerImport<{ bundledTests: () => Plugin }>('./test/simulation/bundled.ts')
@@ -19,7 +19,8 @@ export default defineConfig({
   plugins: [plantedBugs()],
   test: {
     // How long a test may take says nothing about the code: a busy machine is slow.
-    testTimeout: 60_000,
+    testTimeout: 300_000,
+    hookTimeout: 120_000,
     expect: { poll: { timeout: 20_000 } },
     // The default leaves one core to the user, which is half of a small machine.
     maxWorkers: '100%',

@@ -55,6 +55,15 @@ async function vitest(name, projects, nice) {
 const campaign = ([protocol, seeds]) =>
   check(`campaign of ${protocol}, ${seeds} seeds`, process.execPath, [inRoot('scripts', 'sim.mjs'), '--protocol', protocol, '--seed', String(CAMPAIGN.firstSeed), '--seeds', String(seeds), '--jobs', '1'])
 
+/** Two at a time: all at once would take more of the processor than the unit tests get. */
+async function campaigns() {
+  const waiting = Object.entries(CAMPAIGN.seeds).values()
+  const counts = []
+  const lane = async () => { for (const each of waiting) counts.push(await campaign(each)) }
+  await Promise.all([lane(), lane()])
+  return counts
+}
+
 async function runAll() {
   const { prepareBuild, prepareDesktop, prepareTests } = await import('./setup/steps.mjs')
   const { runEndToEnd } = await import('./e2e.mjs')
@@ -75,7 +84,7 @@ async function runAll() {
   /** What only computes gets the time that is left while real clusters are waited for. */
   const checking = async () => {
     await part('Lint and types', async () => Promise.all(['house', 'types', 'lint'].map((name) => check(name, 'npm', ['run', '--silent', name]))))
-    await part('Campaigns of the simulator', () => Promise.all(Object.entries(CAMPAIGN.seeds).map(campaign)))
+    await part('Campaigns of the simulator', campaigns)
   }
   const simulating = () => part('Simulator', () => vitest('simulation', ['simulation'], NICE.computing))
   const waiting = async () => {

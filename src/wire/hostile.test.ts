@@ -37,7 +37,7 @@ const unhandled = vi.fn()
 beforeAll(() => void process.on('unhandledRejection', unhandled))
 afterAll(() => void process.off('unhandledRejection', unhandled))
 
-it('survives hostile payloads on every call and stream, and lets only parsed input through', { timeout: 120_000 }, async () => {
+it('survives hostile payloads on every call and stream, and lets only parsed input through', async () => {
   const names = Object.keys(consoleContract) as (keyof typeof consoleContract)[]
   const accept = (name: (typeof names)[number]) => (input: unknown) => {
     if (!v.is(consoleContract[name].input, input)) throw new Error('a handler was given input that does not fit its schema')

@@ -97,7 +97,7 @@ describe(`${CHANGES} random changes of members`, () => {
       if (kinds(single) !== kinds(leaveJoint(joint))) expect(kinds(single)).toBe(kinds(leaveJoint(joint)))
     }
     expect(steps).toBeGreaterThan(CHANGES)
-  }, 120_000)
+  })
 
   it('by single steps that change two voters at once would let quorums miss each other, which is why they are refused', () => {
     const of = (ids: string): Configuration => ({

@@ -247,7 +247,7 @@ test('connections that prove nothing are closed: the oldest when there are too m
   await vi.waitFor(() => { expect(one.fromClients).toEqual(['let in']) })
   await vi.waitFor(() => { expect(closedAfterMs.filter((ms) => ms > 0)).toHaveLength(TRUST_LIMITS.unprovenMax + 1) }, TRUST_LIMITS.proofTimeoutMs + 3_000)
   expect(client.socket.destroyed).toBe(false)
-}, 15_000)
+})
 
 test('clients arrive on the same listener and get their answers', async () => {
   const all = await members(1)

@@ -29,4 +29,4 @@ test('one hour of a healthy cluster under load gives no incident and no alert', 
   expect(hour.filter((said) => knownOr(vitalOf(said, 'requests-per-second'), 0) > 100).length).toBeGreaterThan(3_600)
   expect(watching.incidents()).toEqual([])
   expect(watching.recorder.health.handlers['health.list']({ clusterId: null, resolvedSinceMs: 0, limit: 10 })).toEqual({ ok: true, value: [] })
-}, 300_000)
+})

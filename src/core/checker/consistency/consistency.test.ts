@@ -281,7 +281,7 @@ test('a session guarantee is found violated exactly where its definition says so
   for (const check of SESSION_GUARANTEES) expect(breaches.get(check), check).toBeGreaterThan(20)
 })
 
-test('small histories are judged as by trying every order, and as the definition of causality says', { timeout: 60_000 }, () => {
+test('small histories are judged as by trying every order, and as the definition of causality says', () => {
   const counts = { sequential: 0, causal: 0, cases: 3_000 }
   for (let seed = 0; seed < counts.cases; seed++) {
     const history = randomHistory(seededRandom(seed))

@@ -162,7 +162,7 @@ function edn(value: Value): string {
   return `{${Object.entries(value).map(([key, each]) => `${edn(key)} ${edn(each)}`).join(', ')}}`
 }
 
-describe('the readers are total', { timeout: 60_000 }, () => {
+describe('the readers are total', () => {
   test('what is written is read back', () => {
     fc.assert(fc.property(values, (value) => {
       const form = readEdn(edn(value))

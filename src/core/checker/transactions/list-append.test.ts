@@ -188,7 +188,7 @@ function randomTransactions(random: Random, size: number, trouble: number): Hist
   return recorder.history()
 }
 
-test('small histories are judged as by trying every order', { timeout: 60_000 }, () => {
+test('small histories are judged as by trying every order', () => {
   let accepted = 0
   const cases = 4_000
   for (let seed = 0; seed < cases; seed++) {

@@ -44,7 +44,7 @@ test('commands of one session that run at once lose no position, and leave one f
   await command(ANN)
   expect(demands.at(-1)?.after).toEqual({ lineage: 'sandbox-1', vector: new Map(writers.map((writer) => [writer, 1])) })
   expect(readdirSync(path.join(data, 'sessions', 'ann'))).toHaveLength(1)
-}, 60_000)
+})
 
 test('a session that does not fit is refused before anything is sent, until it is deleted', async () => {
   await command(ANN)
@@ -57,7 +57,7 @@ test('a session that does not fit is refused before anything is sent, until it i
   expect(demands).toHaveLength(1)
   await new Sessions(data).delete('ann')
   expect(await command(ANN, { recoveries: 1 })).toBe('done')
-}, 60_000)
+})
 
 test('a member that cannot answer is named', async () => {
   expect(await Promise.all(['n1', 'n2', 'n3', 'n9'].map((member) => command({ member })))).toEqual(['done', 'member-down', 'no-data', 'no-such-member'])
@@ -74,4 +74,4 @@ test('a session that waits for writes of a removed member is told that they may 
   expect(await command(ANN, { isBehind: true })).toContain('longer --timeout')
   await command(ANN, { writer: 'n7' })
   expect(await command(ANN, { isBehind: true })).toContain('n7, which was removed')
-}, 60_000)
+})

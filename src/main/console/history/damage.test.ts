@@ -56,7 +56,7 @@ function useAll(seed: number): boolean {
 }
 
 describe('a damaged file', () => {
-  test(`never throws, and leaves a history that works (${RUNS} random damages)`, { timeout: 120_000 }, () => {
+  test(`never throws, and leaves a history that works (${RUNS} random damages)`, () => {
     const history = place.open()
     for (let i = 0; i < 900; i += 1) history.record(observed(`n${i % 3}`, START + i * 170, { index: i, rttMs: Math.sin(i) }))
     history.recordEvents(Array.from({ length: 50 }, (_, i) => ({ atMs: START + i, clusterId: 'c1', nodeId: 'n1', kind: 'node-up', severity: 'info' as const, sentence: { key: 'event.node-up', parameters: { name: 'n1' } } })))

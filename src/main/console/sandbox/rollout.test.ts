@@ -138,7 +138,7 @@ describe('an option that members may hold differently', () => {
     await sandbox.cluster(clusterId)?.act('n1', 'start')
     await expect.poll(() => phaseOf(clusterId), { timeout: 10_000 }).toBe('done')
     expect(forked(3)).toEqual(['n2', 'n1', 'n3'])
-  }, 20_000)
+  })
 
   it('stops at a member that does not start, says what to do, and goes on when asked again', async () => {
     const clusterId = await running()

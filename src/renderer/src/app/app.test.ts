@@ -56,7 +56,7 @@ describe('the window', () => {
     expect(router.currentRoute.value.name).toBe('topology')
     expect(wrapper.find('header .state').text()).toMatch(/Writes go on\. n\d leads .*\(term 1\)\. 3 of 3 voters agree; can lose 1\.$/)
     expect(document.title).toBe(`Local cluster: ${wrapper.find('header .state > :last-child').text()} · Quorate`)
-  }, 30_000)
+  })
 
   it('ranks the clusters, holds them still under the pointer, and does not count what is silenced', async () => {
     await open('fleet')
@@ -71,7 +71,7 @@ describe('the window', () => {
     expect([names()[0], wrapper.find('.changed').text(), wrapper.find('.cells .need').text()]).toEqual(['billing-ledger', '2 changed', '2 need you'])
     await wrapper.find('.board').trigger('pointerleave')
     expect(names()).toEqual(['Local cluster', 'sessions', 'billing-ledger', 'orders-etcd'])
-  }, 30_000)
+  })
 
   it('tells how hosts are, why one is not reached, and what a zone would take with it', async () => {
     await open('fleet', '/hosts')
@@ -85,7 +85,7 @@ describe('the window', () => {
     await zone.trigger('submit')
     await pass(500)
     expect(rows()[0]).toMatch(/^rack b\s*1 host/)
-  }, 30_000)
+  })
 
   it('holds the moment with Space, says so, and comes back live with L', async () => {
     await open('one', '/clusters/local/topology')
@@ -95,7 +95,7 @@ describe('the window', () => {
     press('l')
     await pass(500)
     expect(wrapper.find('.bands .past').exists()).toBe(false)
-  }, 30_000)
+  })
 
   it('says when the console is gone and when it is back', async () => {
     await open('one')
@@ -106,7 +106,7 @@ describe('the window', () => {
     fake.gone = false
     await pass(9_000)
     expect(wrapper.find('[role=alert]').exists()).toBe(false)
-  }, 30_000)
+  })
 
   it('speaks Chinese as soon as the setting says so', async () => {
     await open('one', '/settings')
@@ -120,7 +120,7 @@ describe('the window', () => {
     await pass(1_000)
     expect(document.documentElement.lang).toBe('zh-CN')
     expect(wrapper.find('h1').text()).toBe('设置')
-  }, 30_000)
+  })
 
   it('keeps an error of one page from blanking the window', async () => {
     await open('one')
@@ -134,5 +134,5 @@ describe('the window', () => {
     await pass(500)
     expect(wrapper.find('h1').text()).toBe('Overview')
     silenced.mockRestore()
-  }, 30_000)
+  })
 })
