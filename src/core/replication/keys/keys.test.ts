@@ -65,7 +65,7 @@ it('the latest settled conflicts say what won and why, also after a snapshot', (
   const rules: KeyRules = { ...RULES, conflicts: 'last-write' }
   const [keys, loaded, out] = [new Keys(rules), new Keys(rules), new ByteWriter()]
   for (let i = 0; i <= SETTLED_MAX; i++) keys.set(`r${i}`, merge(after(NO_STATE, 'n1', PUT, 1 + (i % 2)), after(NO_STATE, 'n2', PUT)), i)
-  keys.set('quorate-probe/1/k0', merge(after(NO_STATE, 'n1', PUT), after(NO_STATE, 'n2', PUT)), SETTLED_MAX + 1)
+  keys.set('rquorate-probe/1/k0', merge(after(NO_STATE, 'n1', PUT), after(NO_STATE, 'n2', PUT)), SETTLED_MAX + 1)
   keys.save(out)
   loaded.load(new ByteReader(out.bytes))
   expect(loaded.hash()).toBe(keys.hash())
