@@ -1,6 +1,7 @@
 /** A newcomer's first hour: a local cluster, a partition healed, load, and the history found again. */
 import type { Page } from '@playwright/test'
 import { expect, screenshotPath, test } from './support'
+import { command } from './support/command'
 import { goTo, goToLab, leaderOf, openCluster, QUORATE, sentence, startLoad, startLocalCluster } from './support/story'
 
 async function keep(page: Page, name: string): Promise<void> {
@@ -53,6 +54,12 @@ test('load goes on through a partition of the leader, and healing ends it', asyn
 test('closed and opened again, the cluster runs on and its history is there', async ({ quorate }) => {
   const { transport } = quorate
   await startLocalCluster(quorate.page)
+  // The story is about the leader of term 1. After a split vote that term has none, so it takes a new cluster.
+  for (let left = 3; left > 0 && !(await sentence(quorate.page).filter({ hasText: QUORATE }).innerText()).includes('(term 1)'); left--) {
+    await command(quorate, 'cluster', 'remove', 'Local cluster', '--yes')
+    await quorate.page.getByRole('link', { name: 'Overview' }).first().click()
+    await startLocalCluster(quorate.page)
+  }
   await expect(sentence(quorate.page)).toHaveText(QUORATE)
   await goTo(quorate.page, 'Events')
   await expect(quorate.page.getByText(/was elected leader in term 1/).first()).toBeVisible()
