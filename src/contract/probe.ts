@@ -121,7 +121,7 @@ export interface ProbeRun {
   readonly trouble: string | null
   /** Null if the history was not judged. */
   readonly finding: ProbeFinding | null
-  /** The file of the smallest failing part; empty if there is none, or if it is too long for a message. */
+  /** The file of the smallest failing part; empty if nothing failed, or if the file is too long for a message. */
   readonly smallestLines: string
   readonly prefix: string
   /** How many of its keys could not be removed; null if that is not known. */

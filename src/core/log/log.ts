@@ -34,7 +34,7 @@ export class EntryLog {
   applied: number
   /** Durable up to here, as the entries now stand in this log. */
   persisted: number
-  /** Rises whenever entries are replaced or the log begins anew; `replacedFrom` is from where on at the last time. */
+  /** Rises whenever entries are replaced or the log is reset; `replacedFrom` is the first index of the latest such change. */
   version = 0
   replacedFrom = 0
   readonly #reader: LogReader
@@ -137,9 +137,9 @@ export class EntryLog {
     this.#giveBackHead()
   }
 
-  /** The log begins anew behind `base`, which is committed and durable. */
+  /** Resets the log to start after `base`, which is committed and durable. */
   reset(base: Place): void {
-    assert(base.index > this.committed, 'a log never begins anew before what was committed')
+    assert(base.index > this.committed, 'a log is never reset to before what was committed')
     this.version++
     this.replacedFrom = 0
     this.#runs = [{ index: base.index, term: base.term }]

@@ -105,6 +105,6 @@ describe('without a leader', () => {
   test('history keeps what was on one disk, and when siblings came and went', () => {
     expect(leaderless(1, 1, {}, ALONE).observations.flatMap(samplesOf).filter(({ metric }) => metric === 'updates-on-one-disk').map(({ value }) => value)).toEqual([0, 0, 27])
     const [calm, conflicting] = [leaderless(1, 1), leaderless(1, 1, {}, SIBLINGS)]
-    expect([...events(calm, conflicting), ...events(conflicting, calm)]).toEqual(['There are siblings to merge in 4 keys.', 'No key has siblings any more.'])
+    expect([...events(calm, conflicting), ...events(conflicting, calm)]).toEqual(['There are siblings to merge in 4 keys.', 'All siblings are merged.'])
   })
 })

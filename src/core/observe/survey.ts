@@ -121,7 +121,7 @@ const isAnswering = (observation: NodeObservation, nowMs: number, staleAfterMs: 
 
 type Configuration = Pick<Lineup, 'route' | 'fence'> & { readonly members: readonly MemberClaim[] }
 
-/** A configuration is decided before any member hears of it, so the newest counts, whoever tells it. */
+/** A configuration is decided before any member hears of it, so the newest counts, no matter which member reports it. */
 function newestConfiguration({ moment, nowMs, thresholds }: Pick<Survey, 'moment' | 'nowMs' | 'thresholds'>): Configuration | null {
   let newest: Configuration | null = null
   for (const observation of moment.observations) {

@@ -239,7 +239,7 @@ export const ENGLISH = {
   'change.first': 'The cluster begins.',
   'change.same': 'The same members go on.',
   'event.writes-waited': 'Writes waited for {forMs}.',
-  'event.merged': 'No key has siblings any more.',
+  'event.merged': 'All siblings are merged.',
   'event.role-changed': '{name} went from {fromKey} to {toKey}.',
   'event.node-down': '{name} stopped answering: {whyKey}.',
   'event.node-up': '{name} answers again.',

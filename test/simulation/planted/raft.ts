@@ -297,7 +297,7 @@ export const PLANTED_RAFT_BUGS = [
     id: 'raft/install-keeps-conflicting-tail', protocol: 'raft', what: 'A member keeps the tail of its log behind a snapshot that it conflicts with.',
     violates: 'Log Matching, LogInv.',
     edits: [{
-      file: 'src/core/log/log.ts', text: "assert(base.index > this.committed, 'a log never begins anew before what was committed')",
+      file: 'src/core/log/log.ts', text: "assert(base.index > this.committed, 'a log is never reset to before what was committed')",
       run: 'if (this.lastIndex > base.index) { this.committed = this.applied = base.index; this.#nextToApply = base.index + 1; return }',
     }],
   },

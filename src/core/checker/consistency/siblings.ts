@@ -10,7 +10,7 @@ import { fine, unclear, violated, type ConsistencyName, type ConsistencyReport }
 export const SIBLING_CHECKS = ['linearizable', 'causal-convergence', 'read-your-writes', 'eventual-convergence'] as const satisfies readonly ConsistencyName[]
 export type SiblingCheck = (typeof SIBLING_CHECKS)[number]
 
-/** A read is checked against so many of the latest writes of its own process to its key. */
+/** How many of a process's latest writes to a key each of its reads is checked against. */
 const OWN_WRITES_MAX = 16
 
 /** For each process, where the latest write of it that is known was invoked. */

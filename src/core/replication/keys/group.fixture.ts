@@ -102,7 +102,7 @@ export class StoreGroup<Machine extends StoreMachine> {
     return this.operate(id, { kind: 'put', key, value: utf8Encode(value) }, level)
   }
 
-  /** Returns the value, the siblings, or why there is none. */
+  /** Returns the value, the siblings, or the reason for the failure. */
   get(id: string, key: string, level?: Level, after = EMPTY_VECTOR): string | null {
     const reply = this.query(id, { kind: 'get', key }, level, after)
     if (reply.kind === 'versions') return reply.versions.map(({ value }) => value && utf8Decode(value)).join(' | ')

@@ -28,7 +28,7 @@ export function mergeRosters(roster: Roster, other: Roster): Roster {
   }, roster)
 }
 
-/** Every heartbeat carries the roster, which seldom changes. */
+/** Every heartbeat carries the roster, which rarely changes. */
 const ENCODED = new WeakMap<Roster, Uint8Array>()
 
 export function rosterBytes(roster: Roster): Uint8Array {

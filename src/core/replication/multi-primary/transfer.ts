@@ -1,4 +1,4 @@
-/** The whole state, for a member that lacks updates which nobody keeps any more. That member asks one peer, part by part, and merges once it has all. */
+/** The whole state, for a member that lacks updates which all others have discarded. That member asks one peer, part by part, and merges once it has all. */
 import { ByteWriter } from '../../base'
 import { covers, coversAll, numberOf } from '../../clock'
 import type { Member } from './member'
