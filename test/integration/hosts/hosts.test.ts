@@ -180,7 +180,7 @@ describe.skipIf(!mayHaveHosts())('without any console', () => {
       expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
       return stdout
     }
-    const port = String(hosts.port - 10_000)
+    const port = String(hosts.port + 1)
     await quorate('cluster', 'create', 'west', '--hosts', HOSTS.join(','), '--port', port, '--ssh-config', hosts.config)
     expect(await quorate('observe', 'west')).toContain('3 of 3 voters agree')
     await quorate('data', 'put', 'greeting', 'hello', '--timeout', '60')
