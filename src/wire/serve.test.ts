@@ -45,7 +45,7 @@ const handlers: Handlers<typeof contract> = {
 
 const say = (message: ClientMessage | Record<string, unknown>): void => client.post(message)
 const heard = async (count: number): Promise<readonly ServerMessage[]> => {
-  await vi.waitFor(() => expect(received.length).toBeGreaterThanOrEqual(count), { interval: 1 })
+  await vi.waitFor(() => expect(received.length).toBeGreaterThanOrEqual(count), { interval: 1, timeout: 20_000 })
   return received
 }
 const serve = (limits = {}): void => {

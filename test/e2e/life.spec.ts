@@ -79,7 +79,7 @@ test('closing leaves no process behind', async () => {
   const run = await launchWithCluster()
   const all = processTree(run.pid)
   await run.close()
-  await expect.poll(() => all.filter(({ pid }) => isAlive(pid)), { timeout: 5_000 }).toEqual([])
+  await expect.poll(() => all.filter(({ pid }) => isAlive(pid))).toEqual([])
 })
 
 test('even kill -9 leaves no process behind, and the next start works', async () => {
@@ -87,7 +87,7 @@ test('even kill -9 leaves no process behind, and the next start works', async ()
   const run = await launchWithCluster()
   const all = processTree(run.pid)
   process.kill(run.pid, 'SIGKILL')
-  await expect.poll(() => all.filter(({ pid }) => isAlive(pid)), { timeout: 10_000 }).toEqual([])
+  await expect.poll(() => all.filter(({ pid }) => isAlive(pid))).toEqual([])
   const again = await launchDesktop({ dataDirectory: run.dataDirectory })
   expect(await again.page.evaluate(() => location.origin)).toBe('app://quorate')
   await again.close()

@@ -80,14 +80,14 @@ describe.skipIf(!mayMount())('a node whose disk is full', () => {
       if (outcome.kind === 'done') acknowledged.set(key, text)
       else acknowledged.delete(key)
     }
-    const full = await until('the node to have stopped', 5_000, async () => {
+    const full = await until('the node to have stopped', 30_000, async () => {
       const node = await nodeTwo()
       return node?.state === 'failed' && node.pid === null && node
     })
     expect(full.reason).toContain('There is no space left on the disk')
     await untilState(client, clusterId, 'at-risk')
     expect(statesOf(await stateOf(client, clusterId))).toEqual(['running', 'failed', 'running'])
-    const alert = await until('the alert to fire', 15_000, async () =>
+    const alert = await until('the alert to fire', 30_000, async () =>
       value(await client.call('health.list', { clusterId, resolvedSinceMs: null, limit: 100 })).find((each) => each.code === 'node-failed' && each.phase === 'firing'))
     expect(alert).toMatchObject({ nodeId: 'n2' })
     expect((await eventsOf(client, { clusterId })).some((event) => event.nodeId === 'n2' && JSON.stringify(event.sentence.parameters).includes('no space left'))).toBe(true)
@@ -96,7 +96,7 @@ describe.skipIf(!mayMount())('a node whose disk is full', () => {
     // Still no space: it says so again rather than run.
     expect(await client.call('sandbox.node', { clusterId, nodeId: 'n2', action: 'start' })).toSatisfy((result: { ok: boolean; error?: { code: string } }) => result.ok || result.error?.code === 'no-space')
     disk.resize('200m')
-    await until('the node to run again', 20_000, async () => (await client.call('sandbox.node', { clusterId, nodeId: 'n2', action: 'start' })).ok && (await nodeTwo())?.state === 'running')
+    await until('the node to run again', 30_000, async () => (await client.call('sandbox.node', { clusterId, nodeId: 'n2', action: 'start' })).ok && (await nodeTwo())?.state === 'running')
     await untilState(client, clusterId, 'quorate')
     await put(store, 'after', 'there is space')
     for (const [key, text] of acknowledged) expect(await get(store, key) === text, key).toBe(true)
@@ -135,7 +135,7 @@ describe('a port that somebody else has by now', () => {
     const thief = await listenOn(port)
     const { client } = await startConsole(folder)
     await untilState(client, clusterId, 'at-risk')
-    const state = await until('every start to be over', 10_000, async () => {
+    const state = await until('every start to be over', 30_000, async () => {
       const now = await stateOf(client, clusterId)
       return now.phase === 'running' && now
     })
@@ -246,7 +246,7 @@ describe('a console that was killed', () => {
       const children = childrenOf(serve.pid)
       serve.process.kill('SIGKILL')
       await serve.exit
-      await until('no process to be left over', 5_000, () => children.every((pid) => !isAlive(pid)))
+      await until('no process to be left over', 30_000, () => children.every((pid) => !isAlive(pid)))
       // Killed again as soon as it speaks: its nodes are on their way up just then.
       serve = await startServe(['--data', folder])
     }

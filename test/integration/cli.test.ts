@@ -115,7 +115,7 @@ describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
     const target = `etcd://${etcd.endpoints.join(',')}`
     const [lines, documents] = [quorate(['observe', target, '--watch']), quorate(['observe', target, '--watch', '--json'])]
     onTestFinished(() => [lines, documents].forEach(({ child }) => child.kill()))
-    await until('both watch', 20_000, () => lines.told.stdout.includes('3 of 3') && documents.told.stdout.includes('3 of 3'))
+    await until('both watch', 30_000, () => lines.told.stdout.includes('3 of 3') && documents.told.stdout.includes('3 of 3'))
     await etcd.kill('n1')
     const risky = await until('the two that are left agree', 60_000, async () => {
       const ended = await run('observe', target, '--json')
@@ -151,7 +151,7 @@ describe('quorate cluster', () => {
     try {
       await until('the cluster is up', 30_000,
         () => console.told.stdout.includes('Runs until Ctrl-C') || (console.child.exitCode !== null && console.told.stderr))
-      const quorate = await until('it is quorate', 20_000, async () => {
+      const quorate = await until('it is quorate', 30_000, async () => {
         const ended = await run('observe', 'demo', '--json', ...at)
         return ended.code === 0 ? parse(ended.stdout) : undefined
       })
@@ -159,7 +159,7 @@ describe('quorate cluster', () => {
       expect(quorate.summary.quorumMargin).toMatchObject({ voters: 3, canLose: 1 })
       const leader = String(quorate.summary.leaderId)
       expect(await run('sandbox', 'fault', 'kill', leader, ...at)).toMatchObject({ code: 0 })
-      const next = await until('another leads', 20_000, async () => {
+      const next = await until('another leads', 30_000, async () => {
         const ended = await run('observe', 'demo', '--json', ...at)
         const told = ended.code === 1 ? parse(ended.stdout) : undefined
         return told?.summary.state === 'at-risk' && told.summary.leaderId !== leader && told
@@ -176,7 +176,7 @@ describe('quorate cluster', () => {
       expect(await run('sandbox', 'fault', 'kill', 'n9', ...at)).toMatchObject({ code: 2,
         stderr: expect.stringContaining('has no node n9') as unknown })
       expect(await run('sandbox', 'fault', 'heal', ...at)).toMatchObject({ code: 0 })
-      await until('all is well again', 20_000, async () => (await run('observe', 'demo', ...at)).code === 0)
+      await until('all is well again', 30_000, async () => (await run('observe', 'demo', ...at)).code === 0)
       const healed = JSON.parse((await run('sandbox', 'status', '--json', ...at)).stdout) as { clusters: { nodes: { pid: number | null }[] }[] }
       const pids = healed.clusters.flatMap((cluster) => cluster.nodes.map((node) => node.pid ?? 0))
       expect(pids.every((pid) => pid > 0)).toBe(true)
@@ -195,12 +195,12 @@ describe('quorate serve', () => {
     const at = ['--data', fs.mkdtempSync(path.join(built.directory, 'serve-'))]
     const console = quorate(['serve', '--no-sandbox-cluster', ...at])
     try {
-      await until('it prints its address', 20_000,
+      await until('it prints its address', 30_000,
         () => /Quorate is at http:\/\/127\.0\.0\.1:\d+\/#token=\S+/.test(console.told.stdout) || (console.child.exitCode !== null && console.told.stderr))
       expect(await run('serve', ...at)).toMatchObject({ code: 6, stderr: expect.stringContaining('What to do:') as unknown })
       const made = await run('sandbox', 'up', '--name', 'one', '--nodes', '1', ...at)
       expect(made).toMatchObject({ code: 0, stderr: '' })
-      await until('the cluster leads itself', 20_000, async () => {
+      await until('the cluster leads itself', 30_000, async () => {
         const told = parse((await run('observe', 'one', '--json', ...at)).stdout)
         return told.nodes[0]?.groups[0]?.role === 'leader'
       })

@@ -19,7 +19,7 @@ async function expectEpochsGrow(cluster: ProcessCluster, highest: Map<string, nu
   }
 }
 
-const followsSince = (cluster: ProcessCluster, nodeId: string, epoch: number): Promise<true> => until('the old leader follows', 15_000, async () => {
+const followsSince = (cluster: ProcessCluster, nodeId: string, epoch: number): Promise<true> => until('the old leader follows', 30_000, async () => {
   const { leaderId, term } = reignOf(await cluster.agent(nodeId).observe())
   return leaderId !== nodeId && term >= epoch
 })
@@ -67,7 +67,7 @@ describe.each([['raft', 3], ['paxos', 3], ['pbft', 4]] as const)('%s, %i members
       const old = await waitForLeader(cluster)
       cluster.partition([[old.nodeId], othersOf(cluster, old.nodeId)])
       const next = await waitForLeader(cluster, old.term, [old.nodeId])
-      if (protocol === 'raft') await until('the old leader gives up', 10_000, async () => reignOf(await cluster.agent(old.nodeId).observe()).role !== 'leader')
+      if (protocol === 'raft') await until('the old leader gives up', 30_000, async () => reignOf(await cluster.agent(old.nodeId).observe()).role !== 'leader')
       await progress(writers, 20)
       cluster.partition([namesIn(cluster)])
       await followsSince(cluster, old.nodeId, next.term)

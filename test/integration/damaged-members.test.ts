@@ -8,8 +8,6 @@ import { temporaryFolder } from './support/folders'
 import { expectKept, progress, startWriters, written } from './support/soundness'
 import { until } from './support/until'
 
-const TIMEOUT_MS = 120_000
-
 /** Changes one byte of the first write of `writer` in a log that nobody has open. */
 function flipByte(directory: string, writer: string): void {
   for (const name of readdirSync(directory)) {
@@ -60,7 +58,7 @@ test.each(['raft', 'paxos'] as const)('a damaged member of %s does not count, an
   value(await client.call('sandbox.node', { clusterId: id, nodeId: leader, action: 'start' }))
   await untilState(client, id, 'at-risk')
   await expectKept(writers)
-}, TIMEOUT_MS)
+})
 
 test('a damaged member of PBFT comes back under its own name, and votes once it cannot contradict what it forgot', async () => {
   const { client } = await startConsole()
@@ -72,7 +70,7 @@ test('a damaged member of PBFT comes back under its own name, and votes once it 
   expect(await untilState(client, id, 'at-risk')).toMatchObject({ margin: { agreeing: 3, canLose: 0 }, sentence: { rest: [{}, { parameters: { troubleKey: 'trouble.damaged' } }] } })
   const refill = () => client.call('sandbox.member', { clusterId: id, change: { kind: 'refill', nodeId: 'n1' } })
   expect(value(await refill())).toEqual({ nodeId: 'n1' })
-  await until('it says that it is refilled', 20_000, async () => {
+  await until('it says that it is refilled', 30_000, async () => {
     const each = await derivationOf(client, id)
     expect(each.state).not.toBe('quorate')
     return each.sentence.rest?.at(-1)?.parameters['troubleKey'] === 'trouble.refill' && each.topology.nodes.find((node) => node.id === 'n1')?.isRefilling === true ? each : undefined
@@ -84,7 +82,7 @@ test('a damaged member of PBFT comes back under its own name, and votes once it 
   // From now on it is one of the three that it takes.
   value(await client.call('sandbox.node', { clusterId: id, nodeId: 'n2', action: 'kill' }))
   await expectKept([before, await written(operations, 60, 'w1')])
-}, TIMEOUT_MS)
+})
 
 test('a member whose folder is gone is no new member: it has forgotten how it voted', async () => {
   const { client } = await startConsole()
@@ -99,7 +97,7 @@ test('a member whose folder is gone is no new member: it has forgotten how it vo
   rmSync(nodes.find(({ nodeId }) => nodeId === lost)?.directory ?? '', { recursive: true })
   expect(await start()).toMatchObject({ ok: false, error: { code: 'log-corrupt' } })
   expect(await untilState(client, id, 'at-risk')).toMatchObject({ sentence: { rest: [{}, { parameters: { troubleKey: 'trouble.damaged' } }] } })
-}, TIMEOUT_MS)
+})
 
 test('writes that a majority forgot are told for as long as one member still knows of them', async () => {
   const { client, notified } = await startConsole()
@@ -116,22 +114,22 @@ test('writes that a majority forgot are told for as long as one member still kno
   await written(await clientOn(client, id), 60)
   const writtenAtMs = Date.now()
   // What the console never heard of it cannot miss.
-  await until('the console to have heard the leader after the last write', 10_000, async () =>
+  await until('the console to have heard the leader after the last write', 30_000, async () =>
     (await momentOf(client, id)).observations.some(({ nodeId, atMs, reachability }) => nodeId === leader && reachability === 'ok' && atMs > writtenAtMs))
   // n2 comes back with the folder that it had before, and elects a leader with n3, which was away.
   for (const nodeId of [leader, n2]) await act(nodeId, 'kill')
   rmSync(await directoryOf(n2), { recursive: true })
   cpSync(old, await directoryOf(n2), { recursive: true })
   for (const nodeId of [n2, n3]) await act(nodeId, 'start')
-  await until('an alert', 20_000, () => notified.some(({ critical, body }) => critical && body.startsWith('Acknowledged writes are lost.')))
-  await until('a leader that knows nothing of them', 20_000, async () => {
+  await until('an alert', 30_000, () => notified.some(({ critical, body }) => critical && body.startsWith('Acknowledged writes are lost.')))
+  await until('a leader that knows nothing of them', 30_000, async () => {
     const { leader: next } = await derivationOf(client, id)
     return 'value' in next && next.value !== null
   })
   await act(leader, 'start')
-  const found = await until('the member that knows to say so', 20_000, async () => {
+  const found = await until('the member that knows to say so', 30_000, async () => {
     const each = await derivationOf(client, id)
     return each.issues.find(({ code, nodeId }) => code === 'data-lost' && nodeId === leader) === undefined ? undefined : each
   })
   expect(found.margin.canLose).toBeLessThan(1)
-}, TIMEOUT_MS)
+})

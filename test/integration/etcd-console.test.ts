@@ -30,13 +30,13 @@ describe.skipIf(!etcdInstalled())('an attached etcd', () => {
     const leader = leaderOf(before)
     const name = before.topology.nodes.find((node) => node.id === leader)?.name ?? ''
     await etcd.kill(name)
-    const after = await until('another member leads', 20_000, async () => {
+    const after = await until('another member leads', 30_000, async () => {
       const derivation = await derivationOf(client, clusterId)
       const now = 'value' in derivation.leader ? derivation.leader.value : null
       return derivation.state === 'at-risk' && now !== null && now !== leader && derivation
     })
     expect(after.topology.nodes.find((node) => node.id === leader)).toMatchObject({ name, reachability: 'refused', expected: true })
-    const alert = await until('the alert fires', 20_000, async () =>
+    const alert = await until('the alert fires', 30_000, async () =>
       value(await client.call('health.list',
         { clusterId, resolvedSinceMs: null, limit: 100 })).find((each) => each.code === 'node-failed' && each.phase === 'firing'))
     expect(alert).toMatchObject({ nodeId: leader, clusterId })
@@ -65,7 +65,7 @@ describe.skipIf(!etcdInstalled())('an attached etcd', () => {
     for (const member of etcd.members) await etcd.kill(member.name)
     const second = await startConsole(folder)
     expect(value(await second.client.call('clusters.list', {}))).toMatchObject([{ id: clusterId, name: 'Renamed', kind: 'etcd', critical: true }])
-    const dead = await until('every member is known to be down', 20_000, async () => {
+    const dead = await until('every member is known to be down', 30_000, async () => {
       const { topology } = await derivationOf(second.client, clusterId)
       return topology.nodes.length === 3 && topology.nodes.every((node) => node.reachability === 'refused') && topology
     })

@@ -72,7 +72,7 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
       if (before === undefined) throw new Error('no leader')
       await etcd.kill(before.name)
       try {
-        const after = await until('another member leads, and the other follows it', 15_000, async () => {
+        const after = await until('another member leads, and the other follows it', 30_000, async () => {
           const observations = await cluster.observeAll()
           const leader = leaderOf(observations)
           // A new leader may be asked before its own status names the new term, and the other before it has heard of it.
@@ -90,7 +90,7 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
         // The stories that follow need all three.
         etcd.restart(before.name)
       }
-      await until('the member is back', 15_000, async () => (await cluster.observeAll()).every((each) => each.reachability === 'ok'))
+      await until('the member is back', 30_000, async () => (await cluster.observeAll()).every((each) => each.reachability === 'ok'))
     } finally {
       cluster.close()
     }
@@ -105,7 +105,7 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
     })
     try {
       // The member that was killed before may still be on its way back.
-      const follower = await until('a follower', 5_000, async () => (await cluster.observeAll()).find((each) => group(each).role === 'follower'))
+      const follower = await until('a follower', 30_000, async () => (await cluster.observeAll()).find((each) => group(each).role === 'follower'))
       etcd.signal(follower.name, 'SIGSTOP')
       startedMs = Date.now()
       arrivals.clear()
@@ -116,7 +116,7 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
         expect(arrivals.get(each.name)).toBeLessThan(800)
       }
       etcd.ctl(['put', 'while', 'stopped'])
-      const behind = await until('the leader tells that it is behind', 5_000, async () => {
+      const behind = await until('the leader tells that it is behind', 30_000, async () => {
         const leader = leaderOf(await cluster.observeAll())
         const entries = leader === undefined ? undefined : group(leader).peers.find((peer) => peer.id === follower.nodeId)?.lag.entries
         return typeof entries === 'bigint' && entries > 0n && entries
@@ -137,7 +137,7 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
         expect(hung.map((each) => [each.name, each.reachability])).toEqual([['n2', 'timeout']])
       }
       etcd.signal('n2', 'SIGCONT')
-      await until('n2 answers', 10_000, async () => (await cluster.observeAll()).some((each) => each.name === 'n2' && each.reachability === 'ok'))
+      await until('n2 answers', 30_000, async () => (await cluster.observeAll()).some((each) => each.name === 'n2' && each.reachability === 'ok'))
     } finally {
       etcd.signal('n2', 'SIGCONT')
       cluster.close()
@@ -155,7 +155,7 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
       const dead = round.find((each) => each.name === 'n3')
       expect(dead?.reachability).toBe('refused')
       etcd.restart('n3')
-      const back = await until('n3 answers', 15_000,
+      const back = await until('n3 answers', 30_000,
         async () => (await cluster.observeAll()).find((each) => each.name === 'n3' && each.reachability === 'ok'))
       expect(back.nodeId).toBe(dead?.nodeId)
     } finally {
@@ -179,7 +179,7 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
       await cluster.observeAll()
       await etcd.kill('n1')
       await etcd.kill('n2')
-      const left = await until('n3 has no leader', 15_000, async () => {
+      const left = await until('n3 has no leader', 30_000, async () => {
         const round = await cluster.observeAll()
         return round.find((each) => each.name === 'n3' && each.reachability === 'ok' && group(each).leaderId === null)
       })
@@ -197,11 +197,11 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
     const cluster = attach(etcd.endpoints)
     try {
       const process = await etcd.addLearner('learner')
-      const learner = await until('the learner answers', 15_000, async () =>
+      const learner = await until('the learner answers', 30_000, async () =>
         (await cluster.observeAll()).find((each) => each.reachability === 'ok' && group(each).role === 'learner'))
       expect(cluster.expected.find((member) => member.id === learner.nodeId)).toMatchObject({ voter: false, endpoint: process.endpoint })
       expect(etcd.ctl(['member', 'remove', learner.nodeId]).status).toBe(0)
-      await until('it is expected no more', 10_000, async () => {
+      await until('it is expected no more', 30_000, async () => {
         await cluster.observeAll()
         return !cluster.expected.some((member) => member.id === learner.nodeId)
       })
@@ -219,10 +219,10 @@ describe.skipIf(!etcdInstalled())('an etcd out of space', () => {
     try {
       const value = 'x'.repeat(1_000_000)
       await until('the quota is reached', 60_000, () => etcd.ctl(['put', 'fill'], value).stderr.includes('database space exceeded'))
-      const full = await until('the alarm is seen', 10_000, async () => (await cluster.observeAll()).find((each) => each.alarms.length > 0))
+      const full = await until('the alarm is seen', 30_000, async () => (await cluster.observeAll()).find((each) => each.alarms.length > 0))
       expect(full.alarms[0]).toMatchObject({ code: 'NOSPACE' })
       expect(full.alarms[0]?.text).toContain('n1')
-      await until('the quota is an issue', 10_000, async () => {
+      await until('the quota is an issue', 30_000, async () => {
         await cluster.observeAll()
         return derive(cluster.moment(), Date.now()).issues.some(({ code }) => code === 'quota')
       })

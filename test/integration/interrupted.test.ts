@@ -34,4 +34,4 @@ test('a member that was being replaced, then options on their way to the members
   const third = clientOf((await startServe(data)).url)
   expect(await done(third, id)).toMatchObject({ kind: 'options', steps: [{ step: 'done' }, { step: 'done' }, { step: 'done' }] })
   expect((await stateOf(third, id)).nodes.map(({ runsWith }) => runsWith?.snapshotAfterEntries)).toEqual([500, 500, 500])
-}, 180_000)
+})

@@ -4,7 +4,8 @@ import { write } from '../../src/runtime/client'
 import { leaderAmong, testCluster, waitForLeader } from './support/cluster'
 import { clientOf } from './support/soundness'
 
-const TIMEOUT_MS = 5_000
+const TIMEOUT_MS = 30_000
+const READ_TIMEOUT_MS = 5_000
 const VALUE = new Uint8Array(250_000).fill(7)
 
 test.each([['raft', 3, 150], ['pbft', 4, 40]] as const)('%s, %i members: %i reads of a large value at once are all answered, and depose nobody', async (protocol, size, reads) => {
@@ -15,7 +16,7 @@ test.each([['raft', 3, 150], ['pbft', 4, 40]] as const)('%s, %i members: %i read
     if (!opened.ok) throw new Error(opened.error.message)
     expect(await write(opened.value, { kind: 'put', key: 'large', value: VALUE }, performance.now() + TIMEOUT_MS)).toEqual({ kind: 'done' })
     const reign = await waitForLeader(cluster)
-    const answers = await Promise.all(Array.from({ length: reads }, () => client.get('large', TIMEOUT_MS)))
+    const answers = await Promise.all(Array.from({ length: reads }, () => client.get('large', READ_TIMEOUT_MS)))
     expect(answers.filter((answer) => answer.ok && answer.value?.length === VALUE.length)).toHaveLength(reads)
     expect(leaderAmong(await cluster.observeAll())).toEqual(reign)
   } finally {

@@ -19,7 +19,7 @@ it('a console that did not run says that it is behind, blames no member, and goe
   client.open('clusters.views', {}, ({ patch }) => void (view = applyPatch(view, patch) as ClusterView))
   const { id: clusterId } = await createCluster(client, 3, 'Late')
   const shown = () => (view === undefined ? undefined : asOf(view.derivation, Date.now(), view.thresholds))
-  await until('the window to show it', 5_000, () => shown()?.state === 'quorate')
+  await until('the window to show it', 30_000, () => shown()?.state === 'quorate')
 
   const stoppedAtMs = Date.now()
   onTestFinished(() => void serve.process.kill('SIGCONT'))

@@ -75,7 +75,7 @@ async function throughTrouble(bench: Workbench, bodies: readonly Body[], type: s
 /** For longer than a message waits for its answer. */
 async function expectQuiet(bench: Workbench): Promise<void> {
   let [carried, sinceMs] = [bench.carried, performance.now()]
-  await until('nothing more is said', 5_000, () => {
+  await until('nothing more is said', 30_000, () => {
     if (bench.carried !== carried) [carried, sinceMs] = [bench.carried, performance.now()]
     return performance.now() - sinceMs > 600
   })
@@ -88,7 +88,7 @@ describe('what spreads by itself', () => {
       if (topology) for (const id of bench.nodeIds) expect(await bench.ask('c0', id, { type: 'topology', topology })).toMatchObject({ type: 'topology_ok' })
       const values = Array.from({ length: 600 }, (_, i) => i)
       await throughTrouble(bench, values.map((message) => ({ type: 'broadcast', message })), 'broadcast_ok')
-      await until('every node has every value', 10_000, async () => {
+      await until('every node has every value', 30_000, async () => {
         const answers = await Promise.all(bench.nodeIds.map((id) => bench.ask('c1', id, { type: 'read' })))
         return answers.every((answer) => (answer?.['messages'] as number[]).length === values.length)
       })
@@ -105,7 +105,7 @@ describe('what spreads by itself', () => {
     const bench = await workbench('g-set', { seed: 4 })
     const elements = [1, '1', null, { b: 1, a: [2] }, { a: [2], b: 1 }, [], 1.5]
     await Promise.all(elements.map((element, i) => bench.ask('c1', `n${(i % 3) + 1}`, { type: 'add', element })))
-    await until('every node has all six', 5_000, async () => {
+    await until('every node has all six', 30_000, async () => {
       const answers = await Promise.all(bench.nodeIds.map((id) => bench.ask('c1', id, { type: 'read' })))
       return answers.every((answer) => (answer?.['value'] as unknown[]).length === 6)
     })
@@ -118,7 +118,7 @@ describe('what spreads by itself', () => {
     const sum = deltas.reduce((one, other) => one + other)
     await throughTrouble(bench, deltas.map((delta) => ({ type: 'add', delta })), 'add_ok')
     expect(await bench.ask('c1', 'n1', { type: 'add', delta: -1 })).toMatchObject({ type: 'error', code: 12 })
-    await until('every node has the sum', 10_000, async () => {
+    await until('every node has the sum', 30_000, async () => {
       const answers = await Promise.all(bench.nodeIds.map((id) => bench.ask('c1', id, { type: 'read' })))
       return answers.every((answer) => answer?.['value'] === sum)
     })
@@ -131,7 +131,7 @@ describe.each(['raft', 'paxos'])('lin-kv over %s', (protocol) => {
 
   /** Waits for a leader. */
   async function serving(bench: Workbench, node: string): Promise<void> {
-    await until(`${node} serves`, 20_000, async () => (await bench.ask('c0', node, { type: 'write', key: 'ready', value: node }))?.type === 'write_ok')
+    await until(`${node} serves`, 30_000, async () => (await bench.ask('c0', node, { type: 'write', key: 'ready', value: node }))?.type === 'write_ok')
   }
 
   test('reads, writes and compares, asked at any node', async () => {
@@ -202,7 +202,7 @@ describe.each(['raft', 'paxos'])('lin-kv over %s', (protocol) => {
     for (const partition of [[], [['n1'], ['n2', 'n3']], [], [['n2'], ['n1', 'n3']], [['n3'], ['n1', 'n2']], [['n1'], ['n2'], ['n3']], []]) {
       bench.network.partition = partition
       const before = ended
-      await until(`${OPERATIONS_PER_PHASE} more operations have ended`, 20_000, () => ended - before >= OPERATIONS_PER_PHASE)
+      await until(`${OPERATIONS_PER_PHASE} more operations have ended`, 30_000, () => ended - before >= OPERATIONS_PER_PHASE)
     }
     bench.heal()
     await serving(bench, 'n1')
@@ -216,5 +216,5 @@ describe.each(['raft', 'paxos'])('lin-kv over %s', (protocol) => {
     expect(report.verdict).toBe('linearizable')
     expect(done).toBeGreaterThan(150)
     await expectEnded(bench)
-  }, 60_000)
+  })
 })

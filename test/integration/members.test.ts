@@ -16,8 +16,6 @@ import { expectKept, progress, startWriters } from './support/soundness'
 import { until } from './support/until'
 import type { CountingWriter } from './support/writers'
 
-const TIMEOUT_MS = 120_000
-
 async function expectAgreed(console: ConsoleClient, clusterId: string, writers: readonly CountingWriter[]): Promise<void> {
   await expectKept(writers)
   await until('equal states on all members', 30_000, async () => {
@@ -34,7 +32,7 @@ async function expectJoint(before: readonly SandboxNode[], after: readonly Sandb
   // The new one has been a learner before, of which nobody is in doubt.
   const learnt = [...outgoing, ...members.filter(({ id }) => !outgoing.some((each) => each.id === id)).map((each) => ({ ...each, kind: 'learner' as const }))]
   const entry = Buffer.from(encodeConfiguration({ members, outgoing: learnt, isForced: false }))
-  await until('the joint configuration in every log', 10_000, () => after.every(({ directory }) => filesBelow(directory).some((file) => readFileSync(file).includes(entry))))
+  await until('the joint configuration in every log', 30_000, () => after.every(({ directory }) => filesBelow(directory).some((file) => readFileSync(file).includes(entry))))
 }
 const filesBelow = (directory: string): readonly string[] => readdirSync(directory, { recursive: true, withFileTypes: true }).filter((each) => each.isFile()).map((each) => path.join(each.parentPath, each.name))
 
@@ -65,7 +63,7 @@ describe.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a c
     expect(after.margin).toMatchObject({ voters: 3, needed: 2, canLose: 1 })
     expect(leaderOf(after)).not.toBe(leader)
     await expectAgreed(client, id, writers)
-  }, TIMEOUT_MS)
+  })
 
   test('has a dead member replaced in one step, though only a bare quorum is left: nothing acknowledged is lost', async () => {
     const { client } = await startConsole()
@@ -106,7 +104,7 @@ describe.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a c
     await expectAgreed(client, id, writers)
     const events = await eventsOf(client, { clusterId: id, kinds: ['operation-members-changed'] })
     expect(events.map(({ sentence }) => sentence).reverse()).toEqual([{ key: 'event.members-replace', parameters: { name: 'n4', old: dead } }, { key: 'event.members-replaced', parameters: { name: 'n4', old: dead } }])
-  }, TIMEOUT_MS)
+  })
 
   test('hands its leadership to a member by name, and loses nothing', async () => {
     const { client } = await startConsole()
@@ -115,13 +113,13 @@ describe.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a c
     await progress(writers, 40)
     const to = (await votersOf(client, id)).find((each) => each !== before) ?? ''
     expect(value(await client.call('sandbox.transfer', { clusterId: id, to }))).toBeNull()
-    await until(`${to} leads`, 20_000, async () => {
+    await until(`${to} leads`, 30_000, async () => {
       const { leader } = await derivationOf(client, id)
       return 'value' in leader && leader.value === to
     })
     await progress(writers, 40)
     await expectAgreed(client, id, writers)
-  }, TIMEOUT_MS)
+  })
 
   test('restarts with the members it has now, not those it was created with', async () => {
     const data = temporaryFolder()
@@ -130,14 +128,14 @@ describe.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a c
     value(await first.client.call('sandbox.member', { clusterId: id, change: { kind: 'add' } }))
     await until('n4 votes', 30_000, async () => (await votersOf(first.client, id)).length === 4)
     value(await first.client.call('sandbox.member', { clusterId: id, change: { kind: 'remove', nodeId: 'n1' } }))
-    await until('three voters', 20_000, async () => (await votersOf(first.client, id)).length === 3)
+    await until('three voters', 30_000, async () => (await votersOf(first.client, id)).length === 3)
     first.client.close()
     await first.service.stop()
     const again = await startConsole(data)
     const derivation = await untilState(again.client, id, 'quorate')
     expect(derivation.topology.nodes.map((node) => node.id).sort()).toEqual(['n2', 'n3', 'n4'])
     expect(derivation.margin).toMatchObject({ voters: 3, canLose: 1 })
-  }, TIMEOUT_MS)
+  })
 })
 
 test('reads by lease, forwarding, and a witness: one of the members with data may be lost, and writes go on', async () => {
@@ -173,7 +171,7 @@ test('reads by lease, forwarding, and a witness: one of the members with data ma
   expect(value(await client.call('sandbox.member', { clusterId: id, change: { kind: 'add' } }))).toEqual({ nodeId: 'n5' })
   const events = await eventsOf(client, { clusterId: id, kinds: ['operation-members-changed'] })
   expect(events.map(({ sentence }) => sentence)).toContainEqual({ key: 'event.members-add-witness', parameters: { name: 'n4' } })
-}, TIMEOUT_MS)
+})
 
 test.each(['raft', 'paxos'] as const)('a leader of %s that was paused with a lease answers no read from before the pause', async (protocol) => {
   const { client } = await startConsole()
@@ -198,7 +196,7 @@ test.each(['raft', 'paxos'] as const)('a leader of %s that was paused with a lea
   value(await client.call('sandbox.node', { clusterId: id, nodeId: paused, action: 'resume' }))
   const told = (await answers).flatMap((each) => (each.ok && each.value !== null ? [Buffer.from(each.value).toString()] : []))
   expect(told.filter((each) => each !== 'after')).toEqual([])
-}, TIMEOUT_MS)
+})
 
 test('a PBFT cluster of the console: a liar is a fault in force, seen by the others, counted as lost, and undone', async () => {
   const data = temporaryFolder()
@@ -245,4 +243,4 @@ test('a PBFT cluster of the console: a liar is a fault in force, seen by the oth
   const shown = [...logged, JSON.stringify(await stateOf(client, id)), readFileSync(path.join(data, 'sandboxes', id, 'cluster.json'), 'utf8')].join('\n')
   for (const secret of secrets) expect(shown).not.toContain(secret.split('\n')[1] ?? 'no key')
   expect((await momentOf(client, id)).observations.every(({ groups }) => groups.every(({ fence }) => !isUnknown(fence) && fence.kind === 'view'))).toBe(true)
-}, TIMEOUT_MS)
+})

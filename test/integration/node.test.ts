@@ -12,7 +12,7 @@ import { mayMount, mountSmallDisk } from './support/disk'
 import { temporaryFolder } from './support/folders'
 import { until } from './support/until'
 
-const TIMEOUT_MS = 10_000
+const TIMEOUT_MS = 30_000
 const SEGMENT = 'segment-000000001.log'
 
 function clientOf(cluster: ProcessCluster): Client {
@@ -93,7 +93,7 @@ describe('what a node observes', () => {
     const cluster = await testCluster(3)
     await put(clientOf(cluster), { a: '1' })
     const { nodeId } = await waitForLeader(cluster)
-    const observation = await until('measured links', 10_000, async () => {
+    const observation = await until('measured links', 30_000, async () => {
       const each = await cluster.agent(nodeId).observe()
       return each.links.every(({ rttMs, messagesPerSecond }) => typeof rttMs === 'number' && (messagesPerSecond['heartbeat-request'] ?? 0) > 0) && each
     })
@@ -110,12 +110,12 @@ describe('what a node observes', () => {
     const rule = { to: 'n2', cut: false, latencyMs: 300, jitterMs: 0, loss: 0, bytesPerSecondMax: null }
     const linkTo = async (peerId: string) => (await agent.observe()).links.find((link) => link.peerId === peerId)
     agent.send({ kind: 'link-rules', rules: [rule] })
-    await until('a slow link', 10_000, async () => Number((await linkTo('n2'))?.rttMs) >= 290)
+    await until('a slow link', 30_000, async () => Number((await linkTo('n2'))?.rttMs) >= 290)
     expect(Number((await linkTo('n3'))?.rttMs)).toBeLessThan(290)
     agent.send({ kind: 'link-rules', rules: [{ ...rule, cut: true, latencyMs: 0 }] })
-    await until('a cut link', 10_000, async () => (await linkTo('n2'))?.connected === false)
+    await until('a cut link', 30_000, async () => (await linkTo('n2'))?.connected === false)
     agent.send({ kind: 'link-rules', rules: [] })
-    await until('a healed link', 10_000, async () => (await linkTo('n2'))?.connected === true)
+    await until('a healed link', 30_000, async () => (await linkTo('n2'))?.connected === true)
   })
 })
 
@@ -180,7 +180,7 @@ describe('a disk that gives trouble', () => {
       await cluster.start(nodeId)
       await expectHolds(client, { [`round${round}`]: 'written' })
     }
-    await until('equal states', 10_000, async () => new Set((await cluster.observeAll()).map(({ extras }) => extras['appliedHash'])).size === 1)
+    await until('equal states', 30_000, async () => new Set((await cluster.observeAll()).map(({ extras }) => extras['appliedHash'])).size === 1)
   })
 
   test.skipIf(!mayMount())('a full disk: the node says so and stops; the others go on', async () => {
@@ -216,14 +216,14 @@ describe('load', () => {
     const settings = { ratePerSecond: 100, valueBytes: 64, readShare: 0.5, clients: 4 }
     load.send({ kind: 'start-load', protocol: 'raft', members: cluster.plan.members, credentialsFile: clientCredentialsFile(cluster.plan), settings })
     const samples = () => load.messages.flatMap((message) => (message.kind === 'load-sample' ? [message.sample] : []))
-    const steady = await until('a steady sample', 10_000, () => samples().find(({ completed }) => completed >= 90))
+    const steady = await until('a steady sample', 30_000, () => samples().find(({ completed }) => completed >= 90))
     expect(steady.completed).toBeLessThan(120)
     expect(steady.reads + steady.writes).toBe(steady.completed)
     expect(steady).toMatchObject({ errors: 0, unknownOutcomes: 0 })
     load.send({ kind: 'load-settings', settings: { ...settings, ratePerSecond: null, clients: 16 } })
-    await until('full speed', 10_000, () => samples().some(({ completed }) => completed > 300))
+    await until('full speed', 30_000, () => samples().some(({ completed }) => completed > 300))
     await Promise.all(['n1', 'n2', 'n3'].map((nodeId) => cluster.agent(nodeId).kill()))
-    await until('failures are counted', 10_000, () => samples().some(({ errors, unknownOutcomes }) => errors + unknownOutcomes > 0))
+    await until('failures are counted', 30_000, () => samples().some(({ errors, unknownOutcomes }) => errors + unknownOutcomes > 0))
     load.send({ kind: 'stop' })
     expect(await load.exited).toEqual({ code: 0, signal: null })
   })

@@ -47,4 +47,4 @@ test.each(['88e4d79', '80772ae'])('a data folder of %s', async (commit) => {
   }
   // What belongs to attached clusters is on the one list now.
   expect(existsSync(path.join(folder, 'engines.json'))).toBe(false)
-}, 120_000)
+})

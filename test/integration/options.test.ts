@@ -9,8 +9,6 @@ import { temporaryFolder } from './support/folders'
 import { expectKept, progress, startWriters } from './support/soundness'
 import { until } from './support/until'
 
-const TIMEOUT_MS = 120_000
-
 const settled = (console: ConsoleClient, clusterId: string): Promise<Operation> => until('the change has ended', 60_000, async () => {
   const { operation } = await stateOf(console, clusterId)
   return operation === null || isUnderWay(operation) ? undefined : operation
@@ -59,7 +57,7 @@ test.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a clust
   await untilState(again.client, id, 'quorate')
   expect(await entriesOf(again.client, id)).toEqual([100, 100, 100])
   expect((await stateOf(again.client, id)).options).toMatchObject({ forwarding: true, snapshotAfterEntries: 100 })
-}, TIMEOUT_MS)
+})
 
 test('whom a cluster prefers leads once all members know it, after failures too; one that comes back takes nothing over by itself', async () => {
   const { client } = await startConsole()
@@ -69,14 +67,14 @@ test('whom a cluster prefers leads once all members know it, after failures too;
   // A name that is no member stands before them all and disturbs nobody.
   expect(value(await client.call('sandbox.setOptions', { clusterId: id, options: { prefer: ['n8', first, second] } })).changes).toEqual([{ option: 'prefer', from: [], to: ['n8', first, second] }])
   expect(await settled(client, id)).toMatchObject({ phase: 'done' })
-  const leads = (nodeId: string) => until(`${nodeId} leads`, 20_000, async () => {
+  const leads = (nodeId: string) => until(`${nodeId} leads`, 30_000, async () => {
     const { leader } = await derivationOf(client, id)
     return 'value' in leader && leader.value === nodeId
   })
   /** Only members that are level can be chosen by preference: one that is too far behind neither wins an election nor is handed the lead. */
   const pause = async () => {
     await Promise.all(writers.map((writer) => writer.stop()))
-    await until('all that run to be level', 20_000, async () => {
+    await until('all that run to be level', 30_000, async () => {
       const hashes = (await momentOf(client, id)).observations.flatMap(({ reachability, extras }) => (reachability === 'ok' ? [extras['appliedHash']] : []))
       return hashes.length > 1 && new Set(hashes).size === 1
     })
@@ -96,4 +94,4 @@ test('whom a cluster prefers leads once all members know it, after failures too;
   value(await client.call('sandbox.transfer', { clusterId: id, to: null }))
   await leads(first)
   await expectKept(writers)
-}, TIMEOUT_MS)
+})

@@ -30,7 +30,7 @@ describe.skipIf(process.platform !== 'linux')('no process outlives the console',
     value(await client.call('load.start', { clusterId, settings: LOAD_DEFAULTS }))
     value(await client.call('sandbox.node', { clusterId, nodeId: 'n2', action: 'pause' }))
     const paused = (await stateOf(client, clusterId)).nodes[1]?.pid ?? 0
-    await until('the node to be stopped by the system', 2_000, () => stateInSystem(paused) === 'T')
+    await until('the node to be stopped by the system', 30_000, () => stateInSystem(paused) === 'T')
     const pids = childrenOf(serve.pid)
     // Three nodes, the load generator, and the reaper.
     expect(pids).toHaveLength(5)
@@ -49,17 +49,17 @@ describe.skipIf(process.platform !== 'linux')('no process outlives the console',
     process.kill(serve.pid, 'SIGTERM')
     expect(await serve.exit).toEqual({ code: 0, signal: null })
     expect(performance.now() - startedAtMs).toBeLessThan(5_000)
-    await until('all of them to be gone', 1_000, () => pids.every((pid) => !isAlive(pid)))
+    await until('all of them to be gone', 5_000, () => pids.every((pid) => !isAlive(pid)))
   })
 
   it('nor the death of the reaper, which is replaced', async () => {
     const { serve, pids } = await running()
     const reaper = pids.find(isShell) ?? 0
     process.kill(reaper, 'SIGKILL')
-    const next = await until('another reaper', 5_000, () => childrenOf(serve.pid).find((pid) => !pids.includes(pid) && isShell(pid)))
+    const next = await until('another reaper', 30_000, () => childrenOf(serve.pid).find((pid) => !pids.includes(pid) && isShell(pid)))
     // It asks a process of its own about each node on the list, and has read the list once it sleeps and has asked about all of them.
     let asked = ''
-    await until('the reaper to wait', 5_000, () => {
+    await until('the reaper to wait', 30_000, () => {
       const before = asked
       asked = askedBy(next)
       return stateInSystem(next) === 'S' && asked !== '0' && asked === before

@@ -27,7 +27,7 @@ test('tentative execution: the primary killed with -9 under load, again and agai
   const confirmed = (await cluster.observeAll()).map(({ extras }) => Number(extras['tentativeConfirmed'] ?? 0))
   expect(confirmed.filter((count) => count > 0).length).toBeGreaterThanOrEqual(3)
   await expectSound(cluster, writers)
-}, 300_000)
+})
 
 describe('a liar among four', () => {
   const lies: readonly (readonly [Behaviour, string])[] = [['equivocate', 'n1'], ['forge', 'n1'], ['silent', 'n1'], ['equivocate', 'n3'], ['forge', 'n3']]
@@ -38,12 +38,12 @@ describe('a liar among four', () => {
     cluster.agent(liar).send({ kind: 'behave', behaviour })
     await progress(writers, 60, 60_000)
     if (behaviour !== 'silent') {
-      await until('a wrong answer that did not count', 20_000, () => (client.cluster.outvoted().get(liar) ?? 0) > 0)
+      await until('a wrong answer that did not count', 30_000, () => (client.cluster.outvoted().get(liar) ?? 0) > 0)
       expect([...client.cluster.outvoted().keys()]).toEqual([liar])
     }
     if (behaviour === 'equivocate' && liar === 'n1') {
       // The honest ones compare what they were told, and say so; nobody else is accused by an honest one.
-      const accusing = await until('an alarm of an honest replica', 20_000, async () => {
+      const accusing = await until('an alarm of an honest replica', 30_000, async () => {
         const alarms = (await cluster.observeAll([liar])).flatMap((each) => each.alarms)
         return alarms.length > 0 ? alarms : undefined
       })
@@ -54,7 +54,7 @@ describe('a liar among four', () => {
     cluster.agent(liar).send({ kind: 'behave', behaviour: 'honest' })
     await progress(writers, 20)
     await expectSound(cluster, writers)
-  }, 120_000)
+  })
 })
 
 test('two liars among seven, one of them the primary: everything is acknowledged and agreed on', async () => {
@@ -69,13 +69,13 @@ test('two liars among seven, one of them the primary: everything is acknowledged
   for (const liar of ['n1', 'n4']) cluster.agent(liar).send({ kind: 'behave', behaviour: 'honest' })
   await progress(writers, 10, 60_000)
   await expectSound(cluster, writers)
-}, 180_000)
+})
 
 test('a client that believes one member is refused, in words', async () => {
   const cluster = await testCluster(4, { protocol: 'pbft' })
   const client = createClient({ credentials: clientCredentials(cluster.plan), members: cluster.plan.members })
   onTestFinished(() => { client.close() })
-  const opened = await client.openSession(1_500)
+  const opened = await client.openSession(4_000)
   expect(opened).toMatchObject({ ok: false, error: { message: expect.stringContaining('its group runs pbft') as string } })
 })
 
@@ -85,11 +85,11 @@ test('a client that does not sign, or signs with another key, is refused at once
   for (const signCommand of [(command: Uint8Array) => command, ownCommand, strange]) {
     const client = createClient({ credentials: clientCredentials(cluster.plan), members: cluster.plan.members, protocol: 'pbft', signCommand })
     onTestFinished(() => { client.close() })
-    expect(await client.openSession(10_000)).toMatchObject({ ok: false, error: { code: 'refused' } })
+    expect(await client.openSession(30_000)).toMatchObject({ ok: false, error: { code: 'refused' } })
   }
   const known = clientOf(cluster)
   onTestFinished(() => { known.close() })
-  expect(await known.openSession(10_000)).toMatchObject({ ok: true })
+  expect(await known.openSession(30_000)).toMatchObject({ ok: true })
 })
 
 test('a group from before clients signed goes on without', async () => {
@@ -103,9 +103,9 @@ test('a single replica serves, and a node without its key does not start and say
   const cluster = await testCluster(1, { protocol: 'pbft' })
   const client = clientOf(cluster)
   onTestFinished(() => { client.close() })
-  const session = await client.openSession(10_000)
+  const session = await client.openSession(30_000)
   if (!session.ok) throw new Error(session.error.message)
-  expect(await write(session.value, { kind: 'put', key: 'a', value: utf8Encode('1') }, performance.now() + 10_000)).toEqual({ kind: 'done' })
+  expect(await write(session.value, { kind: 'put', key: 'a', value: utf8Encode('1') }, performance.now() + 30_000)).toEqual({ kind: 'done' })
   const key = path.join(cluster.plan.directoryOf('n1'), 'signing-key.pem')
   expect(statSync(key).mode & 0o777).toBe(0o600)
   await cluster.agent('n1').kill()

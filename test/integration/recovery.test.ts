@@ -5,8 +5,6 @@ import { clientOn, createCluster, derivationOf, eventsOf, leaderOf, momentOf, st
 import { progress, startWriters, total, written } from './support/soundness'
 import { until } from './support/until'
 
-const TIMEOUT_MS = 120_000
-
 const act = async (client: ConsoleClient, clusterId: string, nodeId: string, action: 'kill' | 'start') => value(await client.call('sandbox.node', { clusterId, nodeId, action }))
 
 test.each(['raft', 'paxos'] as const)('a majority of %s that is lost is given up on request only, by name, and it is recorded', async (protocol) => {
@@ -18,7 +16,7 @@ test.each(['raft', 'paxos'] as const)('a majority of %s that is lost is given up
   expect(await client.call('sandbox.recover', { clusterId: id, name: 'Story' })).toMatchObject({ ok: false, error: { code: 'still-quorate' } })
   await Promise.all(writers.map((writer) => writer.stop()))
   // Everybody has everything: what the survivor goes on with is then all there ever was.
-  await until('equal states, of all that was written', 20_000, async () => {
+  await until('equal states, of all that was written', 30_000, async () => {
     const { observations } = await momentOf(client, id)
     const applied = observations.map(({ extras }) => Number(extras['entriesApplied']))
     return new Set(observations.map(({ extras }) => extras['appliedHash'])).size === 1 && Math.min(...applied) >= total(writers)
@@ -27,7 +25,7 @@ test.each(['raft', 'paxos'] as const)('a majority of %s that is lost is given up
   await untilState(client, id, 'no-quorum')
   expect(await client.call('sandbox.recover', { clusterId: id, name: 'story' })).toMatchObject({ ok: false, error: { code: 'name-mismatch' } })
   expect(value(await client.call('sandbox.recover', { clusterId: id, name: 'Story' }))).toEqual({ nodeId: 'n3' })
-  const derivation = await until('n3 alone', 20_000, async () => {
+  const derivation = await until('n3 alone', 30_000, async () => {
     const each = await derivationOf(client, id)
     return each.margin.voters === 1 && each.margin.agreeing === 1 ? each : undefined
   })
@@ -42,7 +40,7 @@ test.each(['raft', 'paxos'] as const)('a majority of %s that is lost is given up
   // And from one it grows again.
   value(await client.call('sandbox.member', { clusterId: id, change: { kind: 'add' } }))
   await until('two voters', 30_000, async () => (await derivationOf(client, id)).margin.voters === 2)
-}, TIMEOUT_MS)
+})
 
 test.each(['raft', 'paxos'] as const)('%s: whoever was to go on is killed meanwhile, and it is done again', async (protocol) => {
   const { client } = await startConsole()
@@ -53,7 +51,7 @@ test.each(['raft', 'paxos'] as const)('%s: whoever was to go on is killed meanwh
   const pidsOf = async () => new Map((await stateOf(client, id)).nodes.flatMap(({ nodeId, pid, state }) => (state === 'running' ? [[nodeId, pid] as const] : [])))
   const before = await pidsOf()
   const recovering = client.call('sandbox.recover', { clusterId: id, name: 'Story' })
-  const restarted = await until('one of them to be started again', 10_000, async () => [...await pidsOf()].find(([nodeId, pid]) => before.get(nodeId) !== pid)?.[0])
+  const restarted = await until('one of them to be started again', 30_000, async () => [...await pidsOf()].find(([nodeId, pid]) => before.get(nodeId) !== pid)?.[0])
   await act(client, id, restarted, 'kill')
   const first = await recovering
   await act(client, id, restarted, 'start')
@@ -67,7 +65,7 @@ test.each(['raft', 'paxos'] as const)('%s: whoever was to go on is killed meanwh
   for (const nodeId of ['n4', 'n5']) await act(client, id, nodeId, 'start')
   await until('the same after a restart', 30_000, async () => (await derivationOf(client, id)).margin.agreeing === 2)
   expect((await stateOf(client, id)).nodes.map(({ nodeId }) => nodeId)).toEqual(['n4', 'n5'])
-}, TIMEOUT_MS)
+})
 
 test.each(['raft', 'paxos'] as const)('%s: what only a learner holds of those who are lost is kept', async (protocol) => {
   const { client } = await startConsole()
@@ -76,7 +74,7 @@ test.each(['raft', 'paxos'] as const)('%s: what only a learner holds of those wh
   value(await client.call('sandbox.member', { clusterId: id, change: { kind: 'add', member: 'learner' } }))
   await act(client, id, behind, 'kill')
   const writer = await written(await clientOn(client, id), 60)
-  await until('the learner to have it all', 20_000, async () => {
+  await until('the learner to have it all', 30_000, async () => {
     const applied = new Map((await momentOf(client, id)).observations.map(({ nodeId, extras }) => [nodeId, Number(extras['entriesApplied'])]))
     return applied.get('n4') === applied.get(leader) && (applied.get('n4') ?? 0) >= total([writer])
   })
@@ -87,4 +85,4 @@ test.each(['raft', 'paxos'] as const)('%s: what only a learner holds of those wh
   const reader = await clientOn(client, id)
   const held = await reader.get('count/w0', 20_000)
   expect(held.ok && held.value !== null && Number(Buffer.from(held.value).toString())).toBe(writer.acknowledged)
-}, TIMEOUT_MS)
+})

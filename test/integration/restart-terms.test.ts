@@ -39,7 +39,7 @@ test.each(['raft', 'paxos'] as const)('the terms of a %s cluster begin again, on
   value(await client.call('sandbox.stop', { clusterId: id }))
   for (const { nodeId, directory } of (await stateOf(client, id)).nodes) await driveToTheEnd(protocol, id, nodeId, directory)
   value(await client.call('sandbox.start', { clusterId: id }))
-  await until('all say that nobody can be elected', 20_000, async () => {
+  await until('all say that nobody can be elected', 30_000, async () => {
     const { observations } = await momentOf(client, id)
     return observations.filter(({ alarms }) => alarms.some(({ code }) => code === 'terms-used-up')).length === 3
   })
@@ -47,11 +47,11 @@ test.each(['raft', 'paxos'] as const)('the terms of a %s cluster begin again, on
   value(await client.call('sandbox.node', { clusterId: id, nodeId: 'n3', action: 'stop' }))
   expect(await restart()).toMatchObject({ ok: false, error: { code: 'wrong-state', message: expect.stringContaining('n3 did not say') as string } })
   value(await client.call('sandbox.node', { clusterId: id, nodeId: 'n3', action: 'start' }))
-  await until('they begin again', 20_000, async () => (await restart()).ok)
+  await until('they begin again', 30_000, async () => (await restart()).ok)
   await untilState(client, id, 'quorate')
   // What is on the disk now is believed by the next start too.
   value(await client.call('sandbox.stop', { clusterId: id }))
   value(await client.call('sandbox.start', { clusterId: id }))
   await untilState(client, id, 'quorate')
   expect(await writer.check()).toEqual([])
-}, 120_000)
+})

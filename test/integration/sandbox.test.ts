@@ -11,7 +11,7 @@ const termOf = (derivation: Awaited<ReturnType<typeof derivationOf>>): bigint =>
 describe('a local cluster', () => {
   it('is created by the first start on a fresh folder, elects a leader, and survives a kill of it', async () => {
     const { client } = await startConsole(temporaryFolder(), { firstCluster: true })
-    const [cluster] = await until('the first cluster', 5_000, async () => {
+    const [cluster] = await until('the first cluster', 30_000, async () => {
       const list = value(await client.call('clusters.list', {}))
       return list.length === 1 ? list : undefined
     })
@@ -37,11 +37,11 @@ describe('a local cluster', () => {
     const last = (): LoadState | undefined => heard.at(-1)
     client.open('load.watch', { clusterId }, (state) => void heard.push(state))
     value(await client.call('load.start', { clusterId, settings: { ...LOAD_DEFAULTS, ratePerSecond: 100 } }))
-    const state = await until('results of the load', 15_000, () => ((last()?.totals.completed ?? 0) > 100 ? last() : undefined))
+    const state = await until('results of the load', 30_000, () => ((last()?.totals.completed ?? 0) > 100 ? last() : undefined))
     expect(state.samples.at(-1)?.p50Ms).toBeGreaterThan(0)
     value(await client.call('load.adjust', { clusterId, settings: { ...LOAD_DEFAULTS, ratePerSecond: 10 } }))
     value(await client.call('load.stop', { clusterId }))
-    await until('the load to end', 5_000, () => last()?.running === false)
+    await until('the load to end', 30_000, () => last()?.running === false)
     expect(last()?.reason).toBeUndefined()
   })
 

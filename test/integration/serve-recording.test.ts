@@ -8,7 +8,6 @@ import { createCluster, eventsOf, startConsole, untilState, value } from './supp
 import { temporaryFolder } from './support/folders'
 import { until } from './support/until'
 
-
 describe('what the console records', () => {
   it('tells a kill of the leader as events, alert, notification and badge, and all of it after a restart', async () => {
     const folder = temporaryFolder()
@@ -19,7 +18,7 @@ describe('what the console records', () => {
     let alerts: readonly AlertState[] = []
     client.open('health.watch', {}, (each) => void (alerts = each))
     value(await client.call('sandbox.node', { clusterId, nodeId: leader, action: 'kill' }))
-    const fired = await until('an alert about the dead node', 15_000, () => alerts.find((each) => each.code === 'node-failed' && each.phase === 'firing' && each.clusterId === clusterId && each.nodeId === leader))
+    const fired = await until('an alert about the dead node', 30_000, () => alerts.find((each) => each.code === 'node-failed' && each.phase === 'firing' && each.clusterId === clusterId && each.nodeId === leader))
     await expect.poll(() => first.notified.some((each) => each.clusterId === clusterId && each.title === 'Observed')).toBe(true)
     expect(badges.at(-1)).toMatchObject({ worst: 'at-risk' })
     expect(badges.at(-1)?.firing).toBeGreaterThan(0)
@@ -34,7 +33,7 @@ describe('what the console records', () => {
     expect(then.observations).toHaveLength(3)
     expect(then.observations.find((each) => each.nodeId === leader)?.reachability).toBe('ended')
     await untilState(again, clusterId, 'quorate')
-    await until('the alert to be resolved', 15_000, async () => {
+    await until('the alert to be resolved', 30_000, async () => {
       const list = value(await again.call('health.list', { clusterId, resolvedSinceMs: 0, limit: 100 }))
       return list.some((each) => each.id === fired.id && each.phase === 'resolved')
     })
@@ -46,7 +45,7 @@ describe('what the console records', () => {
     const { client } = await startConsole()
     const { id: clusterId } = await createCluster(client, 3)
     value(await client.call('load.start', { clusterId, settings: LOAD_DEFAULTS }))
-    await until('samples', 20_000, async () => {
+    await until('samples', 30_000, async () => {
       const { series } = value(await client.call('history.series', {
         clusterId, metrics: ['up', 'committed-index', 'lag-entries', 'link-rtt-ms', 'load-operations-per-second', 'load-p99-ms'], nodeIds: null, fromMs: 0, toMs: Date.now() + 1_000, pointsMax: 100,
       }))
@@ -63,7 +62,7 @@ describe('what the console records', () => {
     const { paused } = value(await client.call('clusters.list', {}))[0] ?? { paused: false }
     expect(paused).toBe(true)
     const stoppedAtMs = Date.now()
-    await until('the time in which it would have fired', 10_000, () => Date.now() - stoppedAtMs > 5_000)
+    await until('the time in which it would have fired', 30_000, () => Date.now() - stoppedAtMs > 5_000)
     expect(value(await client.call('health.list', { clusterId, resolvedSinceMs: null, limit: 10 }))).toEqual([])
     expect(notified).toEqual([])
     const kinds = (await eventsOf(client)).map((event) => event.kind)

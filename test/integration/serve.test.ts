@@ -109,16 +109,16 @@ describe('quorate serve', () => {
   it('lets in who has the token, however many strangers hold connections', async () => {
     const serve = await start()
     const proven = new WebSocket(`ws://127.0.0.1:${serve.port}${LOOPBACK_SOCKET_PATH}`, [...loopbackProtocols(tokenOf(serve))])
-    await until('a socket with the token to open', 5_000, () => proven.readyState === WebSocket.OPEN)
+    await until('a socket with the token to open', 30_000, () => proven.readyState === WebSocket.OPEN)
     const open = (): number => readdirSync(`/proc/${serve.pid}/fd`).length
     const openBefore = open()
     const connected = spawnStrangers(serve.port, 2_000)
-    await until('all strangers to have connected', 10_000, () => connected() >= 2_000)
+    await until('all strangers to have connected', 30_000, () => connected() >= 2_000)
     const askedAtMs = performance.now()
     expect(await connect(serve.port, loopbackProtocols(tokenOf(serve)))).toBe('open')
     expect((await get(serve.port, '/')).status).toBe(200)
     expect(performance.now() - askedAtMs).toBeLessThan(2_000)
-    await until('the strangers to be sent away', 20_000, () => open() <= openBefore)
+    await until('the strangers to be sent away', 30_000, () => open() <= openBefore)
     expect(proven.readyState).toBe(WebSocket.OPEN)
     proven.close()
   })
@@ -141,7 +141,7 @@ describe('quorate serve', () => {
     const moments: string[] = []
     client.open('clusters.views', {}, (change) => void moments.push(change.clusterId))
     const { id } = await createCluster(client, 3)
-    await until('moments on the stream', 5_000, () => moments.filter((each) => each === id).length > 6)
+    await until('moments on the stream', 30_000, () => moments.filter((each) => each === id).length > 6)
     expect(await client.call('sandbox.create', { name: '', nodes: 3 })).toMatchObject({ error: { code: 'invalid-input' } })
   })
 

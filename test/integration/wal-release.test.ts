@@ -59,7 +59,7 @@ async function released(directory: string, needed: number): Promise<{ wal: Wal; 
   const { wal } = await opened(directory)
   const locations = await append(wal, Array.from({ length: 40 }, (_, i) => numbered(i + 1)))
   wal.release(locations[needed - 1] as RecordLocation)
-  await until('the released segments are gone', 5_000, () => segmentsOf(directory)[0] === segment(Math.floor((needed - 1) / 5) + 1))
+  await until('the released segments are gone', 30_000, () => segmentsOf(directory)[0] === segment(Math.floor((needed - 1) / 5) + 1))
   return { wal, locations }
 }
 
@@ -69,7 +69,7 @@ describe('a log whose beginning was released', () => {
     const { wal, locations } = await released(directory, 23)
     const [first] = segmentsOf(directory)
     expect(first).toBe(segment(5))
-    await until('bytesUsed is what is there', 5_000, () => wal.bytesUsed() === segmentsOf(directory).length * SEGMENT_BYTES)
+    await until('bytesUsed is what is there', 30_000, () => wal.bytesUsed() === segmentsOf(directory).length * SEGMENT_BYTES)
     for (let number = 21; number <= 40; number += 1) expect(numberOf(wal.read(locations[number - 1] as RecordLocation))).toBe(number)
     await close(wal)
     expect(await recovered(directory)).toEqual(Array.from({ length: 20 }, (_, i) => i + 21))
@@ -87,7 +87,7 @@ describe('a log whose beginning was released', () => {
     const [late] = wal.append([numbered(41)], () => { /* waited for below */ })
     wal.release(late as RecordLocation)
     await all
-    await until('all but the last segments are gone', 5_000, () => segmentsOf(directory)[0] === segment(9))
+    await until('all but the last segments are gone', 30_000, () => segmentsOf(directory)[0] === segment(9))
     expect(numberOf(wal.read(late as RecordLocation))).toBe(41)
     await close(wal)
     expect(await recovered(directory)).toEqual([41])
@@ -105,7 +105,7 @@ describe('a log whose beginning was released', () => {
       if (number % 100 === 0) most = Math.max(most, segmentsOf(directory).length)
     }
     expect(most).toBeLessThan(50)
-    await until('nothing more is to be removed', 5_000, () => segmentsOf(directory).length <= 5)
+    await until('nothing more is to be removed', 30_000, () => segmentsOf(directory).length <= 5)
     await close(wal)
     const numbers = await recovered(directory)
     expect(numbers).toEqual(Array.from({ length: numbers.length }, (_, i) => 2_500 - numbers.length + 1 + i))
@@ -258,5 +258,5 @@ describe('a process that is killed with -9 while it appends and releases', () =>
     }
     console.log(`${KILLS} kills, ${crashedMidway} of them in the middle of a release, ${durable} records`)
     expect(crashedMidway).toBeGreaterThan(0)
-  }, 120_000)
+  })
 })

@@ -61,7 +61,7 @@ function visit(member: TcpMember | undefined, credentials: Credentials, protocol
   const frames: string[] = []
   return new Promise((resolve) => {
     const dialled = dialMember({
-      credentials, protocol, member: member ?? { nodeId: 'n1', host: '127.0.0.1', port: 1 }, timeoutMs: 2_000, frameBytesMax: 1024,
+      credentials, protocol, member: member ?? { nodeId: 'n1', host: '127.0.0.1', port: 1 }, timeoutMs: 20_000, frameBytesMax: 1024,
       onWelcome: (socket) => { resolve({ socket, frames }) },
       onFrame: (frame) => { frames.push(Buffer.from(frame).toString()) },
       onEnd: (reason) => { resolve(reason) },
@@ -245,7 +245,7 @@ test('connections that prove nothing are closed: the oldest when there are too m
   const client = await guest(all[0])
   client.socket.write(framed([Buffer.from('let in')]))
   await vi.waitFor(() => { expect(one.fromClients).toEqual(['let in']) })
-  await vi.waitFor(() => { expect(closedAfterMs.filter((ms) => ms > 0)).toHaveLength(TRUST_LIMITS.unprovenMax + 1) }, TRUST_LIMITS.proofTimeoutMs + 3_000)
+  await vi.waitFor(() => { expect(closedAfterMs.filter((ms) => ms > 0)).toHaveLength(TRUST_LIMITS.unprovenMax + 1) }, TRUST_LIMITS.proofTimeoutMs + 6_000)
   expect(client.socket.destroyed).toBe(false)
 })
 

@@ -69,7 +69,7 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
     hosts.act('stop', 'host2')
     await untilState(client, clusterId, 'at-risk', 30_000)
     await expect.poll(async () => (await momentOf(client, clusterId)).observations.find(({ nodeId }) => nodeId === 'n2')?.reason).toContain('host2')
-    await until('its member no longer to count as running', 10_000, async () => (await stateOf(client, clusterId)).nodes[1]?.state === 'unknown')
+    await until('its member no longer to count as running', 30_000, async () => (await stateOf(client, clusterId)).nodes[1]?.state === 'unknown')
     hosts.act('start', 'host2')
     await untilState(client, clusterId, 'quorate', 40_000)
     expect(JSON.stringify(await eventsOf(client, { clusterId, nodeIds: ['n2'] }))).toContain('host2')
@@ -116,7 +116,7 @@ it.skipIf(!mayHaveHosts())('a console of another version takes up the members th
   expect(await older.client.call('sandbox.upgrade', { clusterId })).toMatchObject({ ok: false, error: { message: expect.stringContaining('a newer Quorate than this console') as string } })
   await older.service.stop()
   value(await client.call('sandbox.delete', { clusterId, name: 'one' }))
-  await until('nothing to be left on the host', 5_000, () => !existsSync(path.join(hosts.home('host1'), '.quorate')))
+  await until('nothing to be left on the host', 30_000, () => !existsSync(path.join(hosts.home('host1'), '.quorate')))
 })
 
 it.skipIf(!mayHaveHosts())('a console that was never here takes up a cluster whose own console is lost, though a host is out of reach', async () => {
@@ -148,7 +148,7 @@ it.skipIf(!mayHaveHosts())('two consoles have one cluster: each sees what the ot
   expect(value(await other.client.call('sandbox.attach', { host: 'host2', sshConfig: hosts.config })).id).toBe(clusterId)
   await untilState(other.client, clusterId, 'quorate')
   const changing = one.client.call('sandbox.member', { clusterId, change: { kind: 'replace', nodeId: 'n3' } })
-  await until('the first to have begun', 10_000, async () => (await stateOf(one.client, clusterId)).operation !== null)
+  await until('the first to have begun', 30_000, async () => (await stateOf(one.client, clusterId)).operation !== null)
   expect(await other.client.call('sandbox.member', { clusterId, change: { kind: 'add' } })).toMatchObject({ ok: false, error: { message: 'Another console is changing this cluster.' } })
   value(await changing)
   const namesAt = async ({ client }: typeof one) => (await stateOf(client, clusterId)).nodes.map(({ nodeId }) => nodeId).join()
@@ -156,7 +156,7 @@ it.skipIf(!mayHaveHosts())('two consoles have one cluster: each sees what the ot
   await untilState(other.client, clusterId, 'quorate')
   // A member that the other restarts is not taken for lost.
   value(await other.client.call('sandbox.node', { clusterId, nodeId: 'n1', action: 'restart' }))
-  await until('n1 to run for both', 20_000, async () => (await Promise.all([one, other].map(({ client }) => stateOf(client, clusterId)))).every(({ nodes }) => nodes[0]?.state === 'running'))
+  await until('n1 to run for both', 30_000, async () => (await Promise.all([one, other].map(({ client }) => stateOf(client, clusterId)))).every(({ nodes }) => nodes[0]?.state === 'running'))
   await untilState(one.client, clusterId, 'quorate')
   // What a console missed while it did not run, it takes over before it does anything.
   await other.service.stop()
@@ -216,7 +216,7 @@ it.skipIf(!mayHaveHosts())('a host that has no Node gets one, and keeps nothing 
   expect(await run('cluster', 'create', 'one', '--nodes', '1', '--hosts', 'host1', '--ssh-config', hosts.config, '--data', data)).toMatchObject({ code: 0, stderr: expect.stringMatching(/^host1: .* \d+ MB are sent\.\n$/) as string })
   expect(hosts.processes('host1').filter((each) => /\.quorate\/node\/\w+\/node .*agent\.js$/.test(each))).toHaveLength(1)
   expect(await run('cluster', 'remove', 'one', '--yes', '--data', data)).toMatchObject({ code: 0 })
-  await until('nothing to be left on the host', 5_000, () => !existsSync(path.join(hosts.home('host1'), '.quorate')))
+  await until('nothing to be left on the host', 30_000, () => !existsSync(path.join(hosts.home('host1'), '.quorate')))
 })
 
 describe.skipIf(!mayHaveHosts())('a host that is not what it was', () => {

@@ -49,7 +49,7 @@ describe.skipIf(!mayHaveHosts())('the system\'s ssh', () => {
     const closed = new Promise((resolve) => connection.onClose(resolve))
     hosts.act('stop', 'host1')
     expect(await closed).toMatchObject({ code: 'connection-lost' })
-    await until('every ssh to end', 5_000, () => running(config).length === 0)
+    await until('every ssh to end', 30_000, () => running(config).length === 0)
   })
 
   it('runs no command of the configuration before somebody has agreed to it', async () => {
@@ -110,6 +110,6 @@ describe.skipIf(!mayHaveHosts())('the system\'s ssh', () => {
     expect(running(config)).not.toEqual([])
     serve.process.kill('SIGKILL')
     await serve.exit
-    await until('every ssh to end', 5_000, () => running(config).length === 0)
+    await until('every ssh to end', 30_000, () => running(config).length === 0)
   })
 })

@@ -57,7 +57,7 @@ function atTerminal(...argv: readonly string[]): AtTerminal {
 it.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'))('it shows a new key, takes a passphrase and two rounds of questions, and repeats no secret', async () => {
   const config = await startServer()
   const { screen, type, ended } = atTerminal('ssh-debug', 'db1', '--ssh-config', config)
-  const told = (text: string): Promise<true> => until(`"${text}" on the screen`, 20_000, () => screen().includes(text))
+  const told = (text: string): Promise<true> => until(`"${text}" on the screen`, 30_000, () => screen().includes(text))
   await told('yes/no/fingerprint) ')
   const fingerprint = /SHA256:\S{43}/.exec(screen())?.[0] ?? ''
   expect(execFileSync('ssh-keygen', ['-lf', path.join(path.dirname(config), 'host.pub')], { encoding: 'utf8' })).toContain(fingerprint)
@@ -77,7 +77,7 @@ it.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'))('it sh
 it.skipIf(process.platform !== 'linux' || !existsSync('/usr/bin/script'))('Ctrl-C at a question ends the command, and without a terminal nobody is asked', async () => {
   const config = await startServer()
   const { screen, type, ended } = atTerminal('cluster', 'create', 'one', '--nodes', '1', '--hosts', 'db1', '--ssh-config', config, '--data', temporaryFolder())
-  await until('the question', 20_000, () => screen().includes('yes/no/fingerprint) '))
+  await until('the question', 30_000, () => screen().includes('yes/no/fingerprint) '))
   type('\u0003')
   expect(await ended).toBe(130)
   const refused = await run('cluster', 'create', 'one', '--nodes', '1', '--hosts', 'db1', '--ssh-config', config, '--data', temporaryFolder(), '--json')

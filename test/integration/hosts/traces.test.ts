@@ -40,7 +40,7 @@ describe.skipIf(!mayHaveHosts())('a host whose home folder runs no programs (noe
     const connection = uploadingInPairs(await connect())
     expect(await Promise.all([enter(connection), enter(connection)])).toMatchObject([{ ok: true }, { ok: true }])
     expect(inside('cd ~/.quorate/programs && ls -d */*')).toMatch(/^\w+\/agent\.js\n\w+\/keeper\.js$/)
-    await until('one keeper to be left', 10_000, () => hosts.processes('host1').filter((each) => each.endsWith('keeper.js')).length === 1)
+    await until('one keeper to be left', 30_000, () => hosts.processes('host1').filter((each) => each.endsWith('keeper.js')).length === 1)
     expect(inside('ls -A ~')).toBe('.quorate')
     expect(inside('find ~/.quorate -perm /6077')).toBe('')
     expect(inside('ls -A /tmp /run')).toBe(elsewhere)

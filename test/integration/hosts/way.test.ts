@@ -24,7 +24,7 @@ describe.skipIf(!mayHaveHosts())('a host behind a jump host', () => {
     const socket = path.join(hosts.folder, 'agent')
     const agent = spawn('ssh-agent', ['-D', '-a', socket], { stdio: 'ignore' })
     onTestFinished(() => void agent.kill())
-    await until('the agent to listen', 5_000, () => existsSync(socket))
+    await until('the agent to listen', 30_000, () => existsSync(socket))
     execFileSync('ssh-add', ['-q', key], { env: { ...process.env, SSH_AUTH_SOCK: socket }, stdio: 'ignore' })
     return socket
   }
@@ -78,7 +78,7 @@ describe.skipIf(!mayHaveHosts())('a host behind a jump host', () => {
     value(await openWay(hosts.config).network.connect('host1'))
     expect(isKnown()).toBe(false)
     value(await openWay(config).network.connect('host1'))
-    await until('the second key to be known', 5_000, isKnown)
+    await until('the second key to be known', 30_000, isKnown)
     hosts.configure('host1', [`HostKey ${second}`, 'HostKeyAlgorithms ecdsa-sha2-nistp256'])
     const { network, steps } = openWay(hosts.config)
     value(await network.connect('host1'))

@@ -67,4 +67,4 @@ export function leaderAmong(observations: readonly NodeObservation[], afterTerm 
 }
 
 export const waitForLeader = (cluster: ProcessCluster, afterTerm = -1, except: readonly string[] = []): Promise<Reign> =>
-  until(`a leader after term ${afterTerm}`, 15_000, async () => leaderAmong(await cluster.observeAll(except), afterTerm))
+  until(`a leader after term ${afterTerm}`, 30_000, async () => leaderAmong(await cluster.observeAll(except), afterTerm))

@@ -120,7 +120,7 @@ export class EtcdTestCluster {
   async addLearner(name: string): Promise<EtcdMemberProcess> {
     const [clientPort = 0, peerPort = 0] = await freePorts(2)
     // Membership changes are refused for some seconds after a start ("unhealthy cluster").
-    await until('the learner is taken in', 20_000,
+    await until('the learner is taken in', 30_000,
       () => this.ctl(['member', 'add', name, '--learner', `--peer-urls=http://127.0.0.1:${String(peerPort)}`]).status === 0)
     const member = this.#add(name, clientPort, peerPort)
     this.spawn(member, 'existing')

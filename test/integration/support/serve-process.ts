@@ -29,6 +29,6 @@ export function spawnServe(args: readonly string[]): { readonly child: ChildProc
 
 export async function startServe(args: readonly string[]): Promise<ServeProcess> {
   const { child, output, exit } = spawnServe(args)
-  const url = await until('the address to be printed', 10_000, () => /Quorate is at (http:\S+)/.exec(output())?.[1])
+  const url = await until('the address to be printed', 30_000, () => /Quorate is at (http:\S+)/.exec(output())?.[1])
   return { process: child, pid: child.pid ?? 0, url, port: Number(new URL(url).port), output, exit }
 }

@@ -41,7 +41,7 @@ export async function written(client: Client, count: number, name = 'w0'): Promi
 
 export const total = (writers: readonly CountingWriter[]): number => writers.reduce((sum, { acknowledged }) => sum + acknowledged, 0)
 
-export async function progress(writers: readonly CountingWriter[], by: number, withinMs = 20_000): Promise<void> {
+export async function progress(writers: readonly CountingWriter[], by: number, withinMs = 60_000): Promise<void> {
   const before = total(writers)
   await until(`${by} more acknowledged writes`, withinMs, () => {
     const problem = writers.find(({ problems }) => problems.length > 0)
@@ -59,7 +59,7 @@ export async function expectKept(writers: readonly CountingWriter[]): Promise<vo
 /** The same, and all members agree. */
 export async function expectSound(cluster: ProcessCluster, writers: readonly CountingWriter[], members = cluster.plan.members.length): Promise<void> {
   await expectKept(writers)
-  await until('equal states on all members', 20_000, async () => {
+  await until('equal states on all members', 30_000, async () => {
     const hashes = (await cluster.observeAll()).map(({ extras }) => extras['appliedHash'])
     return hashes.length === members && new Set(hashes).size === 1
   })

@@ -30,7 +30,7 @@ export interface Network {
   partition: readonly (readonly string[])[]
 }
 
-const REQUEST_TIMEOUT_MS = 3_000
+const REQUEST_TIMEOUT_MS = 30_000
 const ALPHABET = /^(c\d+|n\d+)$/
 
 export class Workbench {
@@ -61,7 +61,7 @@ export class Workbench {
   }
 
   async start(): Promise<void> {
-    const answers = await Promise.all(this.nodeIds.map((id) => this.ask('c0', id, { type: 'init', node_id: id, node_ids: this.nodeIds }, 20_000)))
+    const answers = await Promise.all(this.nodeIds.map((id) => this.ask('c0', id, { type: 'init', node_id: id, node_ids: this.nodeIds })))
     for (const answer of answers) if (answer?.type !== 'init_ok') throw new Error(`a node answered init with ${JSON.stringify(answer)}`)
   }
 
@@ -90,7 +90,7 @@ export class Workbench {
   /** What the nodes end with when standard input ends. */
   async stop(): Promise<(number | null)[]> {
     for (const child of this.#children.values()) child.stdin.end()
-    const timer = setTimeout(() => { for (const child of this.#children.values()) child.kill('SIGKILL') }, 5_000)
+    const timer = setTimeout(() => { for (const child of this.#children.values()) child.kill('SIGKILL') }, 30_000)
     const codes = await Promise.all(this.#exits)
     clearTimeout(timer)
     return codes

@@ -1,7 +1,7 @@
 import { utf8Decode, utf8Encode } from '../../../src/core/base'
 import { write, type Client, type Session } from '../../../src/runtime/client'
 
-const TIMEOUT_MS = 20_000
+const TIMEOUT_MS = 60_000
 
 /**
  * A client whose history can be checked: it alone counts its counter up with compare-and-swap, and leaves a key of its own

@@ -18,7 +18,7 @@ it('members that were given up never start again, though the console ends before
   const clusterId = await startCluster(sandbox)
   for (const nodeId of ['n1', 'n2']) await sandbox.cluster(clusterId)?.act(nodeId, 'kill')
   void sandbox.recover(clusterId)
-  await expect.poll(started, { timeout: 5_000 }).toEqual(['n1', 'n2', 'n3', 'n3'])
+  await expect.poll(started).toEqual(['n1', 'n2', 'n3', 'n3'])
   await sandbox.close()
 
   sandbox = make()

@@ -72,7 +72,7 @@ const make = (): Sandbox => askedSandbox(onTestFinished, directory, () => host, 
 const running = (protocol?: ProtocolName, nodes?: number): Promise<string> => startCluster(sandbox, protocol, nodes)
 const stateOf = (clusterId: string): SandboxState => stateIn(sandbox, clusterId)
 const nodesOf = (clusterId: string) => stateOf(clusterId).nodes.map(({ nodeId }) => nodeId)
-const ended = (clusterId: string, phase: 'done' | 'failed' | 'cancelled') => expect.poll(() => stateOf(clusterId).operation?.phase, { timeout: 10_000 }).toBe(phase)
+const ended = (clusterId: string, phase: 'done' | 'failed' | 'cancelled') => expect.poll(() => stateOf(clusterId).operation?.phase).toBe(phase)
 const replace = (clusterId: string, nodeId: string) => sandbox.changeMembers(clusterId, { kind: 'replace', nodeId })
 const isSwap = ({ changes }: Extract<Control, { kind: 'change-members' }>): boolean => changes.some(({ kind }) => kind === 'remove')
 

@@ -77,7 +77,7 @@ describe('an option that members may hold differently', () => {
     const mostDown = { count: 0 }
     onFork = () => { mostDown.count = Math.max(mostDown.count, VOTERS.length - agents.filter(({ alive }) => alive).length) }
     expect(await sandbox.setOptions(clusterId, { snapshotAfterEntries: 500 })).toEqual(planned)
-    await expect.poll(() => phaseOf(clusterId), { timeout: 10_000 }).toBe('done')
+    await expect.poll(() => phaseOf(clusterId)).toBe('done')
     expect(forked(3)).toEqual(['n2', 'n3', 'n1'])
     expect(mostDown.count).toBe(0)
     expect(leader).toBe('n2')
@@ -98,7 +98,7 @@ describe('an option that members may hold differently', () => {
     await sandbox.load()
     await sandbox.start(clusterId)
     // All members begin with the new options, so the change only has to be seen to its end.
-    await expect.poll(() => phaseOf(clusterId), { timeout: 10_000 }).toBe('done')
+    await expect.poll(() => phaseOf(clusterId)).toBe('done')
     expect(snapshotsOf(clusterId)).toEqual([500, 500, 500])
     expect(forked(3).filter((nodeId) => nodeId === 'n1')).toHaveLength(1)
     expect(stateOf(clusterId).nodes.every(({ runsWith }) => runsWith?.forwarding)).toBe(true)
@@ -107,7 +107,7 @@ describe('an option that members may hold differently', () => {
   it('needs no remembering once it is as usual again', async () => {
     const clusterId = await running({ snapshotAfterEntries: 500 })
     await sandbox.setOptions(clusterId, { snapshotAfterEntries: 100_000 })
-    await expect.poll(() => phaseOf(clusterId), { timeout: 10_000 }).toBe('done')
+    await expect.poll(() => phaseOf(clusterId)).toBe('done')
     expect(fileOf(clusterId)).not.toHaveProperty('options')
   })
 
@@ -120,7 +120,7 @@ describe('an option that members may hold differently', () => {
     await expect.poll(() => agents.at(-1)?.heard.filter(({ kind }) => kind === 'observe').length ?? 0).toBeGreaterThan(8)
     expect(forked(3)).toEqual(['n2'])
     isBehind = false
-    await expect.poll(() => phaseOf(clusterId), { timeout: 10_000 }).toBe('done')
+    await expect.poll(() => phaseOf(clusterId)).toBe('done')
   })
 
   it('leaves the next alone while another is down, and goes on once that is back', async () => {
@@ -131,12 +131,12 @@ describe('an option that members may hold differently', () => {
       agents.find(({ name }) => name.endsWith('/n1'))?.end({ code: null, signal: 'SIGKILL' })
     }
     await sandbox.setOptions(clusterId, { forwarding: true })
-    await expect.poll(() => stateOf(clusterId).operation?.steps, { timeout: 4_000 }).toEqual([{ nodeId: 'n2', step: 'done' }, { nodeId: 'n3', step: 'awaiting-quorum' }, { nodeId: 'n1', step: 'waiting' }])
+    await expect.poll(() => stateOf(clusterId).operation?.steps).toEqual([{ nodeId: 'n2', step: 'done' }, { nodeId: 'n3', step: 'awaiting-quorum' }, { nodeId: 'n1', step: 'waiting' }])
     const heard = agents.at(-1)?.heard.length ?? 0
-    await expect.poll(() => agents.at(-1)?.heard.length ?? 0, { timeout: 4_000 }).toBeGreaterThan(heard + 10)
+    await expect.poll(() => agents.at(-1)?.heard.length ?? 0).toBeGreaterThan(heard + 10)
     expect(forked(3)).toEqual(['n2'])
     await sandbox.cluster(clusterId)?.act('n1', 'start')
-    await expect.poll(() => phaseOf(clusterId), { timeout: 10_000 }).toBe('done')
+    await expect.poll(() => phaseOf(clusterId)).toBe('done')
     expect(forked(3)).toEqual(['n2', 'n1', 'n3'])
   })
 
@@ -145,7 +145,7 @@ describe('an option that members may hold differently', () => {
     let isFull = true
     onFork = (agent, nodeId) => { if (nodeId === 'n3' && isFull) agent.startsWith = { kind: 'failed', code: 'no-space', message: 'The disk is full.', hint: 'Free some space.' } }
     await sandbox.setOptions(clusterId, { snapshotAfterEntries: 500 })
-    await expect.poll(() => phaseOf(clusterId), { timeout: 10_000 }).toBe('failed')
+    await expect.poll(() => phaseOf(clusterId)).toBe('failed')
     expect(stateOf(clusterId).operation).toMatchObject({
       steps: [{ nodeId: 'n2', step: 'done' }, { nodeId: 'n3', step: 'failed' }, { nodeId: 'n1', step: 'waiting' }],
       failure: { message: 'n3 did not start again: The disk is full.', hint: 'Free some space. Then ask for the change again.' },
@@ -154,7 +154,7 @@ describe('an option that members may hold differently', () => {
     isFull = false
     await sandbox.cluster(clusterId)?.act('n3', 'start')
     expect(await sandbox.setOptions(clusterId, {})).toMatchObject({ ok: true, value: { changes: [], restarts: [{ nodeId: 'n1' }] } })
-    await expect.poll(() => phaseOf(clusterId), { timeout: 10_000 }).toBe('done')
+    await expect.poll(() => phaseOf(clusterId)).toBe('done')
     expect(snapshotsOf(clusterId)).toEqual([500, 500, 500])
   })
 
@@ -162,13 +162,13 @@ describe('an option that members may hold differently', () => {
     const clusterId = await running()
     onFork = (_agent, nodeId) => { if (nodeId === 'n2') void sandbox.cancel(clusterId, 'options') }
     await sandbox.setOptions(clusterId, { snapshotAfterEntries: 500 })
-    await expect.poll(() => phaseOf(clusterId), { timeout: 10_000 }).toBe('cancelled')
+    await expect.poll(() => phaseOf(clusterId)).toBe('cancelled')
     expect(snapshotsOf(clusterId)).toEqual([100_000, 500, 100_000])
     expect(states.some(({ operation }) => operation?.phase === 'cancelling')).toBe(true)
     expect(await sandbox.cancel(clusterId, 'options')).toMatchObject({ error: { code: 'wrong-state' } })
     // Back to where it was: only the one that has changed is restarted.
     expect(await sandbox.setOptions(clusterId, { snapshotAfterEntries: 100_000 })).toMatchObject({ value: { restarts: [{ nodeId: 'n2' }] } })
-    await expect.poll(() => phaseOf(clusterId), { timeout: 10_000 }).toBe('done')
+    await expect.poll(() => phaseOf(clusterId)).toBe('done')
   })
 
   it('ends where the cluster is stopped, and no process is started behind its back', async () => {
@@ -177,7 +177,7 @@ describe('an option that members may hold differently', () => {
     await sandbox.setOptions(clusterId, { snapshotAfterEntries: 500 })
     await expect.poll(() => stateOf(clusterId).operation?.steps[0]?.step).toBe('catching-up')
     await sandbox.stop(clusterId)
-    await expect.poll(() => phaseOf(clusterId), { timeout: 10_000 }).toBe('failed')
+    await expect.poll(() => phaseOf(clusterId)).toBe('failed')
     expect(stateOf(clusterId).operation?.failure?.message).toBe('The cluster was stopped meanwhile.')
     expect(agents.every(({ alive }) => !alive)).toBe(true)
     expect(forked(3)).toEqual(['n2'])
@@ -214,7 +214,7 @@ describe('whom a cluster prefers to lead', () => {
   it('leads once all members know it: the old leader, which does not, hands over to it by name', async () => {
     const clusterId = await running()
     expect(await sandbox.setOptions(clusterId, { prefer: ['n9', 'n3', 'n1'] })).toMatchObject({ value: { changes: [{ option: 'prefer', from: [], to: ['n9', 'n3', 'n1'] }], restarts: [{ nodeId: 'n2' }, { nodeId: 'n3' }, { nodeId: 'n1' }] } })
-    await expect.poll(() => phaseOf(clusterId), { timeout: 10_000 }).toBe('done')
+    await expect.poll(() => phaseOf(clusterId)).toBe('done')
     expect(handedTo()).toEqual(['n3'])
     expect(leader).toBe('n3')
     expect(stateOf(clusterId)).toMatchObject({ options: { prefer: ['n9', 'n3', 'n1'] }, nodes: [{ runsWith: { prefer: ['n9', 'n3', 'n1'] } }, {}, {}] })
@@ -232,14 +232,14 @@ describe('whom a cluster prefers to lead', () => {
   it('is not asked to lead where it leads already', async () => {
     const clusterId = await running({ prefer: ['n1'] })
     await sandbox.setOptions(clusterId, { forwarding: true })
-    await expect.poll(() => phaseOf(clusterId), { timeout: 10_000 }).toBe('done')
+    await expect.poll(() => phaseOf(clusterId)).toBe('done')
     expect(handedTo()).toEqual([null, 'n1'])
   })
 
   it('leads again after it was restarted itself, whatever the change was about', async () => {
     const clusterId = await running({ prefer: ['n1', 'n2'] })
     await sandbox.setOptions(clusterId, { forwarding: true })
-    await expect.poll(() => phaseOf(clusterId), { timeout: 10_000 }).toBe('done')
+    await expect.poll(() => phaseOf(clusterId)).toBe('done')
     expect(handedTo()).toEqual(['n2', 'n1'])
     expect(leader).toBe('n1')
   })
@@ -254,7 +254,7 @@ describe('whom a cluster prefers to lead', () => {
       setImmediate(() => old.say({ kind: 'control-outcome', id: message.id, outcome: { kind: 'refused', code: 'not-ready', message: 'n3 did not catch up.' } }))
     }
     await sandbox.setOptions(clusterId, { prefer: ['n3'] })
-    await expect.poll(() => phaseOf(clusterId), { timeout: 10_000 }).toBe('done')
+    await expect.poll(() => phaseOf(clusterId)).toBe('done')
     expect(handedTo()).toEqual(['n3', null, 'n3'])
     expect(leader).toBe('n3')
   })
@@ -262,7 +262,7 @@ describe('whom a cluster prefers to lead', () => {
   it('is nobody again by an empty list, which needs no remembering', async () => {
     const clusterId = await running({ prefer: ['n2'] })
     await sandbox.setOptions(clusterId, { prefer: [] })
-    await expect.poll(() => phaseOf(clusterId), { timeout: 10_000 }).toBe('done')
+    await expect.poll(() => phaseOf(clusterId)).toBe('done')
     expect(fileOf(clusterId)).not.toHaveProperty('options')
     expect(stateOf(clusterId).nodes.map(({ runsWith }) => runsWith?.prefer)).toEqual([[], [], []])
   })
