@@ -53,12 +53,17 @@ export const eachStep = <Machine extends ProtocolMachine>(
 
 /** What a check saw last of each node. */
 export class LastSeen<Seen> {
-  readonly #seen = new Map<string, { readonly incarnation: number; readonly seen: Seen }>()
+  readonly #seen = new Map<string, { readonly incarnation: number; seen: Seen }>()
 
   /** Notes what is seen now. Returns what was seen before; undefined where the node has started since. */
   replace({ id, incarnation }: Pick<NodeView, 'id' | 'incarnation'>, seen: Seen): Seen | undefined {
     const before = this.#seen.get(id)
-    this.#seen.set(id, { incarnation, seen })
-    return before?.incarnation === incarnation ? before.seen : undefined
+    if (before?.incarnation !== incarnation) {
+      this.#seen.set(id, { incarnation, seen })
+      return undefined
+    }
+    const last = before.seen
+    before.seen = seen
+    return last
   }
 }

@@ -84,6 +84,13 @@ export class ByteWriter {
   }
 
   text(text: string): this {
+    const start = this.at
+    const bytes = this.varint(text.length).#makeRoom(text.length)
+    let all = 0
+    for (let i = 0; i < text.length; i++) all |= bytes[this.at++] = text.charCodeAt(i)
+    if (all < 0x80) return this
+    // Only ASCII needs no encoding.
+    this.at = start
     return this.sized(utf8Encode(text))
   }
 
@@ -160,6 +167,13 @@ export class ByteReader {
     return this.raw(this.varint())
   }
 
+  /** Passes over `expected` if exactly these bytes come next. */
+  skip(expected: Uint8Array): boolean {
+    for (let i = 0; i < expected.length; i++) if (this.bytes[this.at + i] !== expected[i]) return false
+    this.at += expected.length
+    return true
+  }
+
   flag(): boolean {
     const flag = this.byte()
     if (flag > 1) this.fail()
@@ -177,7 +191,9 @@ export class ByteReader {
 
   /** Bytes under a length that hold UTF-8 text. */
   text(): string {
-    const text = utf8Decode(this.sized())
+    const length = this.varint()
+    const text = length > this.left ? null : decodeText(this.bytes, this.at, this.at + length)
+    this.at += length
     if (text !== null) return text
     this.fail()
     return ''
@@ -223,16 +239,18 @@ export function utf8Encode(text: string): Uint8Array {
 }
 
 /** The text, or null where the bytes are not UTF-8 (overlong forms and surrogates included). */
-export function utf8Decode(bytes: Uint8Array): string | null {
+export const utf8Decode = (bytes: Uint8Array): string | null => decodeText(bytes, 0, bytes.length)
+
+function decodeText(bytes: Uint8Array, from: number, to: number): string | null {
   let text = ''
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = from; at < to; ) {
     const first = bytes[at++] as number
     if (first < 0x80) {
       text += String.fromCharCode(first)
       continue
     }
     const extra = first >= 0xf0 ? 3 : first >= 0xe0 ? 2 : 1
-    if (first < 0xc2 || first > 0xf4 || at + extra > bytes.length) return null
+    if (first < 0xc2 || first > 0xf4 || at + extra > to) return null
     let code = first & (0x3f >> extra)
     for (let i = 0; i < extra; i++) {
       const byte = bytes[at++] as number

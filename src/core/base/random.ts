@@ -22,18 +22,20 @@ export function seededRandom(seed: number): Random {
   return continuedRandom([split(), split(), split(), split()])
 }
 
+const rotl = (x: number, k: number): number => (x << k) | (x >>> (32 - k))
+
 /** The same generator from its state on, of four words: whoever knows them knows all that comes. */
 export function continuedRandom(state: readonly [number, number, number, number]): Random {
-  let [a, b, c, d] = state
-  const rotl = (x: number, k: number): number => ((x << k) | (x >>> (32 - k))) >>> 0
+  // Signed words stay small integers in V8; an unsigned one would be allocated at each draw.
+  let [a, b, c, d] = [state[0] | 0, state[1] | 0, state[2] | 0, state[3] | 0]
   const word = (): number => {
-    const result = Math.imul(rotl(Math.imul(b, 5) >>> 0, 7), 9) >>> 0
-    const t = (b << 9) >>> 0
-    c = (c ^ a) >>> 0
-    d = (d ^ b) >>> 0
-    b = (b ^ c) >>> 0
-    a = (a ^ d) >>> 0
-    c = (c ^ t) >>> 0
+    const result = Math.imul(rotl(Math.imul(b, 5), 7), 9) >>> 0
+    const t = b << 9
+    c ^= a
+    d ^= b
+    b ^= c
+    a ^= d
+    c ^= t
     d = rotl(d, 11)
     return result
   }

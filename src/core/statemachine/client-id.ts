@@ -2,17 +2,14 @@
  * The id of a client: 16 hexadecimal digits outside, eight bytes on the wire, and inside the machine a string of four UTF-16
  * code units, which is a map key that costs no hexadecimal text per command.
  */
-import type { ByteReader, ByteWriter } from '../base'
+import { fromHex, toHex, type ByteReader, type ByteWriter } from '../base'
 
 export const CLIENT_ID_BYTES = 8
 const CLIENT_ID = /^[0-9a-f]{16}$/
 
 export const isClientId = (text: string): boolean => CLIENT_ID.test(text)
 
-export function writeClientId(writer: ByteWriter, clientId: string): ByteWriter {
-  for (let i = 0; i < CLIENT_ID_BYTES * 2; i += 2) writer.byte(Number.parseInt(clientId.slice(i, i + 2), 16))
-  return writer
-}
+export const writeClientId = (writer: ByteWriter, clientId: string): ByteWriter => writer.raw(fromHex(clientId.padEnd(2 * CLIENT_ID_BYTES, '0')))
 
 export function readClientId(reader: ByteReader): string {
   return unpackClientId(readPackedClientId(reader))
@@ -35,7 +32,7 @@ export function readPackedClientId(reader: ByteReader): string {
 }
 
 export function unpackClientId(packed: string): string {
-  let text = ''
-  for (let i = 0; i < 4; i++) text += packed.charCodeAt(i).toString(16).padStart(4, '0')
-  return text
+  const bytes = new Uint8Array(CLIENT_ID_BYTES)
+  for (let i = 0; i < CLIENT_ID_BYTES; i++) bytes[i] = packed.charCodeAt(i >> 1) >> (i % 2 === 0 ? 8 : 0)
+  return toHex(bytes)
 }

@@ -42,7 +42,7 @@ export class Counters {
 
   save(out: SnapshotWriter): void {
     out.varint(this.#values.size)
-    for (const key of [...this.#values.keys()].sort()) writeInteger(out.key(key), this.get(key))
+    for (const key of [...this.#values.keys()].sort()) writeInteger(out.text(key), this.get(key))
   }
 
   load(reader: ByteReader): void {

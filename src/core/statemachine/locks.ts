@@ -125,7 +125,7 @@ export class Locks {
     out.varint(this.#lastToken).varint(this.#lastTicket).varint(this.#locks.size)
     for (const key of [...this.#locks.keys()].sort()) {
       const { holder, token, waiting } = this.#locks.get(key) as Lock
-      out.key(key).clientId(holder).varint(token).varint(waiting.size)
+      out.text(key).clientId(holder).varint(token).varint(waiting.size)
       for (const [client, ticket] of waiting) out.clientId(client).varint(ticket)
     }
   }

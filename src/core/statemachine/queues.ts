@@ -96,7 +96,7 @@ export class Queues {
     out.varint(this.#queues.size)
     for (const key of [...this.#queues.keys()].sort()) {
       const queue = this.#queues.get(key) as Queue
-      out.key(key).varint(queue.taken)
+      out.text(key).varint(queue.taken)
       out.varint(queue.length)
       for (const value of queue.values()) out.sized(value)
     }

@@ -50,7 +50,7 @@ export class Sets {
   }
 
   save(out: SnapshotWriter): void {
-    if (this.size > 0) out.list([...this.#sets.keys()].sort(), (key) => out.key(key).list(this.elements(key), (element) => out.sized(element)))
+    if (this.size > 0) out.list([...this.#sets.keys()].sort(), (key) => out.text(key).list(this.elements(key), (element) => out.sized(element)))
   }
 
   load(reader: ByteReader): void {

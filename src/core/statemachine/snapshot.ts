@@ -22,22 +22,6 @@ export class SnapshotWriter extends ByteWriter {
     this.raw(MAGIC).byte(withSets ? VERSION_WITH_SETS : VERSION)
   }
 
-  key(key: string): this {
-    const { at } = this
-    this.varint(key.length)
-    for (let i = 0; i < key.length; i++) {
-      const code = key.charCodeAt(i)
-      if (code < 0x80) {
-        this.byte(code)
-        continue
-      }
-      // Not ASCII: begun again.
-      this.at = at
-      return this.text(key)
-    }
-    return this
-  }
-
   clientId(packed: string): this {
     writePackedClientId(this, packed)
     return this

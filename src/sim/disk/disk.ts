@@ -152,7 +152,7 @@ export class SimulatedDisk implements Disk {
 
   /** The turn of the event loop ends. */
   endTurn(): void {
-    for (const run of this.#soon.splice(0)) run()
+    if (this.#soon.length > 0) for (const run of this.#soon.splice(0)) run()
   }
 
   list(): readonly string[] {

@@ -96,9 +96,11 @@ export function printOf(name: string, { versions }: KeyState): Print {
 
 export const writeName = (writer: ByteWriter, name: string): ByteWriter => writer.byte(name.charCodeAt(0)).text(keyOf(name))
 
+const PREFIXES = Object.values<string>(SPACES)
+
 export function readName(reader: ByteReader): string {
   const space = String.fromCharCode(reader.byte())
-  if (!Object.values<string>(SPACES).includes(space)) reader.fail()
+  if (!PREFIXES.includes(space)) reader.fail()
   return space + readKey(reader)
 }
 

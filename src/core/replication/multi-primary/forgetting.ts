@@ -9,7 +9,11 @@ const DELETIONS_EACH_BEAT_MAX = 256
 const NO_CLIENT = '0'.repeat(16)
 
 export function forgetUpdates({ replica, peers }: Member): void {
-  for (const [writer, number] of replica.applied) replica.backlog.forget(writer, Math.min(number, ...Array.from(peers.values(), (peer) => numberOf(peer.vector, writer))))
+  for (const [writer, number] of replica.applied) {
+    let heldByAll = number
+    for (const peer of peers.values()) heldByAll = Math.min(heldByAll, numberOf(peer.vector, writer))
+    replica.backlog.forget(writer, heldByAll)
+  }
 }
 
 /** True if the peer holds the deletion, and all that it wrote before is applied here. */

@@ -63,10 +63,11 @@ export class Peer {
   }
 
   /** Takes the updates that may be sent now, one list for each message. */
-  batches({ backlog, writer: own }: Replica, limits: MachineLimits): Encoded[][] {
+  batches({ applied, backlog, writer: own }: Replica, limits: MachineLimits): Encoded[][] {
     const batches: Encoded[][] = []
     if (!this.#streams.has(own)) this.#streams.set(own, { sent: 0, stalledAt: -1 })
     for (const [writer, stream] of this.#streams) {
+      if (stream.sent >= numberOf(applied, writer)) continue
       const held = numberOf(this.vector, writer)
       const first = backlog.get(writer, held + 1)
       if (!first) continue

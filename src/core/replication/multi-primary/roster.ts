@@ -40,12 +40,16 @@ export function rosterBytes(roster: Roster): Uint8Array {
   return bytes
 }
 
+let lastRead: Roster = []
+
 export function readRoster(reader: ByteReader): Roster {
+  if (reader.skip(rosterBytes(lastRead))) return lastRead
   const roster = reader.list(() => {
     const stage = STAGES[reader.byte()]
     if (stage === undefined) reader.fail()
     return { id: reader.text(), address: reader.text(), stage: stage ?? 'member' }
   })
   if (roster.length > NAMES_MAX || !roster.every(isSeat)) reader.fail()
+  if (!reader.failed) lastRead = roster
   return roster
 }

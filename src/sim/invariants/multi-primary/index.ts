@@ -33,14 +33,18 @@ const always = (check: Check['afterStep']): Check => ({ afterStep: check, afterR
 
 /** An invariant of each update at the time when a member applies it. */
 const eachUpdate = (name: string, judge: (node: Node, update: Update, before: Vector, journal: Journal) => string | null) =>
-  invariant(name, (journal) => ({ afterStep: (node) => firstOf(journal.applied, ({ update, before }) => judge(node, update, before, journal)) }))
+  invariant(name, (journal) => ({ afterStep: (node) => (journal.applied.length === 0 ? null : firstOf(journal.applied, ({ update, before }) => judge(node, update, before, journal))) }))
 
 /** Compares what a member shows of each changed key with what the model makes of the updates in its vector. */
 const eachKey = (journal: Journal, space: Parameters<typeof isIn>[0], both: (node: Node, name: string, updates: readonly Update[]) => readonly [string, string]) =>
-  (node: Node): string | null => firstOf(journal.atRest, (name) => {
-    const [is, must] = isIn(space, name) ? both(node, name, journal.updatesOf(name, replicaOf(node).applied)) : ['', '']
-    return is === must ? null : `${node.id} shows [${is}] for the ${space} ${keyOf(name)}; the updates that it has applied give [${must}].`
-  })
+  (node: Node): string | null => {
+    for (const name of journal.atRest) {
+      if (!isIn(space, name)) continue
+      const [is, must] = both(node, name, journal.updatesOf(name, replicaOf(node).applied))
+      if (is !== must) return `${node.id} shows [${is}] for the ${space} ${keyOf(name)}; the updates that it has applied give [${must}].`
+    }
+    return null
+  }
 
 /** It comes first, since it reads the disks for the others. */
 const durability = invariant('Durability', (journal) => ({
@@ -64,9 +68,10 @@ const dotsUnique = eachUpdate('Dots Unique', (_node, { dot, by, stamp }, _before
 const noGaps = eachUpdate('No Gaps', ({ id }, { dot }, before) =>
   (numberOf(before, dot.writer) === dot.number - 1 ? null : `${id} applied ${dotText(dot)} after number ${numberOf(before, dot.writer)} of that writer.`))
 
-const causalOrder = eachUpdate('Causal Order', ({ id }, { dot, after }, before, journal) => {
+const causalOrder = eachUpdate('Causal Order', ({ id }, update, before, journal) => {
+  const { dot, after } = update
   if (!coversAll(before, after)) return `${id} applied ${dotText(dot)}, which comes after ${vectorText(after)}, when it had only ${vectorText(before)}.`
-  const isMadeHere = journal.update(dot)?.after === after
+  const isMadeHere = journal.update(dot) === update
   return !isMadeHere || coversAll(after, before) ? null : `${id} made ${dotText(dot)} after ${vectorText(before)}, and names only ${vectorText(after)} as its causes.`
 })
 
@@ -104,7 +109,8 @@ const keptForAll = invariant('Kept for All', (journal, nodes) => {
   const last = new LastSeen<{ readonly applied: Vector; readonly count: number; readonly forgotten: Vector }>()
   const ever = new Map<string, Vector>()
   return always((node) => {
-    ever.set(node.id, join(ever.get(node.id) ?? EMPTY_VECTOR, journal.durable(node)))
+    const [held, durable] = [ever.get(node.id) ?? EMPTY_VECTOR, journal.durable(node)]
+    if (held !== durable) ever.set(node.id, join(durable, held))
     const { applied, backlog: { count, forgotten } } = replicaOf(node)
     const before = last.replace(node, { applied, count, forgotten })
     const lacking = (dot: Update['dot']): string | null => firstOf(nodes, (other) =>

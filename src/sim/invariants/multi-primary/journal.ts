@@ -1,6 +1,6 @@
 /** All updates of one run, read from the durable records of its members. The invariants of the run share it. */
 import { ByteReader } from '../../../core/base'
-import { covers, dotText, EMPTY_VECTOR, join, withDot, type Dot, type Vector } from '../../../core/clock'
+import { covers, EMPTY_VECTOR, join, withDot, type Dot, type Vector } from '../../../core/clock'
 import type { StoreHost } from '../../../core/machine'
 import { decodeMessage, readUpdate, RECORDS, type MultiPrimaryMachine, type Update } from '../../../core/replication/multi-primary'
 import type { NodeView } from '../../invariant'
@@ -21,12 +21,13 @@ export class Journal {
   applied: { readonly update: Update; readonly before: Vector }[] = []
   /** The keys to look at now: they have changed, and the member's memory holds nothing beyond its disk. */
   atRest: readonly string[] = []
-  readonly #updates = new Map<string, Update>()
+  /** By writer and number. */
+  readonly #updates = new Map<string, Update[]>()
   readonly #byName = new Map<string, Update[]>()
   readonly #disks = new Map<string, Disk>()
 
   update(dot: Dot): Update | undefined {
-    return this.#updates.get(dotText(dot))
+    return this.#updates.get(dot.writer)?.[dot.number]
   }
 
   updatesOf(name: string, vector: Vector): Update[] {
@@ -71,7 +72,9 @@ export class Journal {
     disk.vector = withDot(disk.vector, update.dot)
     disk.touched.add(update.name)
     if (this.update(update.dot)) return
-    this.#updates.set(dotText(update.dot), update)
+    const line = this.#updates.get(update.dot.writer) ?? []
+    line[update.dot.number] = update
+    this.#updates.set(update.dot.writer, line)
     this.#byName.set(update.name, [...this.#byName.get(update.name) ?? [], update])
   }
 }

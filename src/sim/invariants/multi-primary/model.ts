@@ -22,8 +22,8 @@ export function elementsAfter(updates: readonly Update[]): string[] {
 
 /** Returns the dots of the values that no write has replaced; under `last-write` only that of the winner. */
 export function valuesAfter(updates: readonly Update[], policy: ConflictPolicy): string[] {
-  const replaced = updates.reduceRight((all, { change, after }) => join(all, (change?.kind === 'write' ? change.seen : null) ?? after), EMPTY_VECTOR)
-  const standing = updates.filter(({ change, dot }) => change !== null && !covers(replaced, dot))
+  const replaced = updates.map(({ change, after }) => (change?.kind === 'write' ? change.seen : null) ?? after).reverse()
+  const standing = updates.filter(({ change, dot }) => change !== null && !replaced.some((seen) => covers(seen, dot)))
     .sort((one, other) => other.stamp - one.stamp || (other.dot.writer > one.dot.writer ? 1 : -1))
   return standing.slice(0, policy === 'last-write' ? 1 : undefined).filter(({ change }) => change?.kind === 'write' && change.value !== null).map(({ dot }) => dotText(dot)).sort()
 }

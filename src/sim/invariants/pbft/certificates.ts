@@ -3,6 +3,7 @@ import type { Invariant, NodeView } from '../../invariant'
 import { TraceCursor } from './trace-cursor'
 
 type Certified = Extract<TraceEntry, { kind: 'prepared' | 'committed' }>
+type Said = Extract<TraceEntry, { kind: 'said' }>
 type Entered = Extract<TraceEntry, { kind: 'entered' }>
 
 /**
@@ -15,19 +16,23 @@ export const certificates: Invariant<PbftMachine> = {
   begin(world) {
     const cursor = new TraceCursor()
     const spoken = new TraceCursor()
-    const said = new Set<string>()
+    /** What each replica has said, by sequence number. */
+    const said = new Map<number, { readonly by: string; readonly entry: Said }[]>()
     const left = new Map<string, number>()
     const listen = (node: NodeView<PbftMachine>): void => {
       for (const entry of spoken.take(node)) {
-        if (entry.kind === 'said') said.add(`${node.id} ${entry.statement} ${entry.view} ${entry.sequence} ${entry.digest}`)
-        else if (entry.kind === 'left') left.set(node.id, Math.max(left.get(node.id) ?? 0, entry.view))
+        if (entry.kind === 'said') {
+          if (!said.has(entry.sequence)) said.set(entry.sequence, [])
+          said.get(entry.sequence)?.push({ by: node.id, entry })
+        } else if (entry.kind === 'left') left.set(node.id, Math.max(left.get(node.id) ?? 0, entry.view))
       }
     }
     const liars = new Set(world.nodes.filter((node) => node.isByzantine).map((node) => node.id))
     /** A replica may have spoken in a turn that has not ended yet, paused in the middle of it. */
     const firstSilent = (ids: readonly string[], isSilent: (id: string) => boolean): string | undefined => {
       const isToBlame = (id: string): boolean => !liars.has(id) && isSilent(id)
-      if (ids.some(isToBlame)) world.nodes.forEach(listen)
+      if (!ids.some(isToBlame)) return undefined
+      world.nodes.forEach(listen)
       return ids.find(isToBlame)
     }
     const enter = (node: NodeView<PbftMachine>, { view, senders }: Entered): string | null => {
@@ -43,7 +48,8 @@ export const certificates: Invariant<PbftMachine> = {
       if (distinct.size < needed) {
         return `${node.id} took sequence number ${sequence} for ${kind} on the word of ${distinct.size} replicas, where ${needed} are needed.`
       }
-      const isSilent = (statement: string) => (id: string): boolean => !said.has(`${id} ${statement} ${view} ${sequence} ${digest}`)
+      const isSilent = (statement: string) => (id: string): boolean =>
+        !said.get(sequence)?.some(({ by, entry: word }) => by === id && word.statement === statement && word.view === view && word.digest === digest)
       const statement = kind === 'prepared' ? 'prepare' : 'commit'
       const silent = firstSilent(signers, isSilent(statement))
       if (silent !== undefined) return `${node.id} counts a ${statement} of ${silent} for view ${view}, sequence number ${sequence}, which it never gave.`
