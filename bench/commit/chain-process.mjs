@@ -1,15 +1,14 @@
 /**
- * One link of the chain that a commit is made of, with no protocol in it: `follower FILE`, `leader FILE PORT PORT` or
- * `client PORT WRITES`. The leader passes a write on, flushes it, and answers when one follower and its own disk have it.
- * A server tells its port; the client tells how long each write took, in milliseconds.
+ * One link of the chain that a commit is made of, with no protocol in it: `ROLE BYTES FILE PORT...` or `client BYTES PORT WRITES`.
+ * The roles are the routes of chain.ts. A server tells its port; the client tells how long each write took, in milliseconds.
  */
 import fs from 'node:fs'
 import net from 'node:net'
 
-const WRITE_BYTES = 300
 const FILE_BYTES = 4 * 1024 * 1024
 const ANSWER = Buffer.from([1])
-const [role, ...rest] = process.argv.slice(2)
+const [role, size, ...rest] = process.argv.slice(2)
+const WRITE_BYTES = Number(size)
 
 /** Flushes a write on this thread, as a node does while its disk answers fast. */
 function openDisk(file) {
@@ -26,37 +25,58 @@ function openDisk(file) {
 
 const connect = (port) => net.connect({ port: Number(port), host: '127.0.0.1', noDelay: true })
 
+/** An answer has one byte for each whole write. */
 function serve(onWrite) {
-  const server = net.createServer({ noDelay: true }, (socket) => { socket.on('data', (data) => { onWrite(data, () => { socket.write(ANSWER) }) }) })
+  const server = net.createServer({ noDelay: true }, (socket) => {
+    let bytes = 0
+    socket.on('data', (data) => {
+      const writes = Math.floor((bytes + data.length) / WRITE_BYTES)
+      bytes = (bytes + data.length) % WRITE_BYTES
+      onWrite(data, () => { socket.write(writes === 1 ? ANSWER : Buffer.alloc(writes)) })
+    })
+  })
   server.listen(0, '127.0.0.1', () => { process.send({ port: server.address().port }) })
 }
 
-function follow(file) {
+/** Flushes a write and then passes it on. The last link answers. */
+function line(file, port) {
   const flush = openDisk(file)
-  serve((data, answer) => {
+  let answer = null
+  const next = port && connect(port).on('data', () => { answer() })
+  serve((data, done) => {
     flush(data)
-    answer()
+    answer = done
+    if (next) next.write(data)
+    else done()
   })
 }
 
-function lead(file, ...ports) {
+/** Passes a write on while it flushes it. `isEnough` gets, for each follower, how many answers it owes and whether it has answered since the write. */
+const star = (isEnough) => (file, ...ports) => {
   const flush = openDisk(file)
-  const followers = ports.map(connect)
+  const followers = ports.map((port) => ({ socket: connect(port), owes: 0, hasAnswered: false }))
   let isFlushed = false
-  let answers = 0
   let answer = null
   const finish = () => {
-    if (answer === null || !isFlushed || answers === 0) return
+    if (answer === null || !isFlushed || !isEnough(followers)) return
     answer()
     answer = null
   }
-  // A late answer to the write before counts for this one: that makes the chain faster than any that is right.
-  for (const follower of followers) follower.on('data', () => { answers += 1; finish() })
+  for (const follower of followers) {
+    follower.socket.on('data', ({ length }) => {
+      follower.owes -= length
+      follower.hasAnswered = true
+      finish()
+    })
+  }
   serve((data, done) => {
     isFlushed = false
-    answers = 0
     answer = done
-    for (const follower of followers) follower.write(data)
+    for (const follower of followers) {
+      follower.owes += 1
+      follower.hasAnswered = false
+      follower.socket.write(data)
+    }
     setImmediate(() => {
       flush(data)
       isFlushed = true
@@ -82,5 +102,11 @@ function ask(port, writes) {
   })
 }
 
-const ROLES = { follower: follow, leader: lead, client: ask }
+const ROLES = {
+  client: ask,
+  line,
+  any: star((followers) => followers.some(({ hasAnswered }) => hasAnswered)),
+  majority: star((followers) => followers.some(({ owes }) => owes === 0)),
+  all: star((followers) => followers.every(({ owes }) => owes === 0)),
+}
 ROLES[role](...rest)

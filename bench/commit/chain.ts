@@ -1,24 +1,24 @@
 import { fork, type ChildProcess } from 'node:child_process'
 import path from 'node:path'
+import type { Measured } from './task'
 
-const FOLLOWERS = 2
-const WRITES = 6_000
-const WARM_UP_WRITES = 1_000
-
-export interface ChainMeasured {
-  readonly opsPerSecond: number
-  readonly p50Ms: number
-  readonly p99Ms: number
-}
+const WRITE_BYTES = 300
 
 /**
- * One write at a time through a leader and two followers that only pass it on and flush it: four messages and three flushes between
+ * Whom the first link waits for: one follower as in Raft (`majority`), both as in primary-backup (`all`), or one after the other (`line`).
+ * With `any` a late answer to the write before counts too, so that route is faster than any correct one.
+ */
+export type Route = 'any' | 'majority' | 'all' | 'line'
+
+/**
+ * The writes of all clients, in one batch at a time, through a leader and two followers that only pass it on and flush it: four messages and three flushes between
  * processes of this runtime on this machine. What a replicated write takes beyond it is the protocol's.
  */
-export async function measureChain(folder: string): Promise<ChainMeasured> {
+export async function measureChain(folder: string, route: Route, clients = 1, batches = 6_000): Promise<Measured> {
+  const warmUp = Math.ceil(batches / 6)
   const links: ChildProcess[] = []
-  const start = <Told>(...args: readonly string[]): Promise<Told> => new Promise((resolve, reject) => {
-    const link = fork(path.resolve('bench/commit/chain-process.mjs'), args)
+  const start = <Told>(role: string, ...args: readonly string[]): Promise<Told> => new Promise((resolve, reject) => {
+    const link = fork(path.resolve('bench/commit/chain-process.mjs'), [role, String(clients * WRITE_BYTES), ...args])
     links.push(link)
     link.once('message', (told) => { resolve(told as Told) })
     link.once('exit', (code) => { reject(new Error(`a link of the chain ended with ${code ?? 'a signal'}`)) })
@@ -28,15 +28,14 @@ export async function measureChain(folder: string): Promise<ChainMeasured> {
     return String(port)
   }
   try {
-    const followers: string[] = []
-    for (let i = 0; i < FOLLOWERS; i += 1) followers.push(await serve('follower'))
-    const leader = await serve('leader', ...followers)
-    const { tookMs } = await start<{ readonly tookMs: readonly number[] }>('client', leader, String(WRITES + WARM_UP_WRITES))
-    const sorted = tookMs.slice(WARM_UP_WRITES).sort((a, b) => a - b)
+    const last = await serve('line')
+    const leader = await (route === 'line' ? serve(route, await serve('line', last)) : serve(route, await serve('line'), last))
+    const { tookMs } = await start<{ readonly tookMs: readonly number[] }>('client', leader, String(batches + warmUp))
+    const sorted = tookMs.slice(warmUp).sort((a, b) => a - b)
     const sumMs = sorted.reduce((total, each) => total + each, 0)
     const at = (share: number): number => sorted[Math.floor(share * sorted.length)] ?? Number.NaN
-    return { opsPerSecond: (WRITES * 1000) / sumMs, p50Ms: at(0.5), p99Ms: at(0.99) }
+    return { opsPerSecond: (batches * clients * 1000) / sumMs, p50Ms: at(0.5), p99Ms: at(0.99), errors: 0 }
   } finally {
-    for (const link of links) link.kill()
+    for (const link of links.reverse()) link.kill()
   }
 }

@@ -1,5 +1,6 @@
 /** Clients in a process of their own: each writes, waits for the answer, and writes again. Prints what it measured. */
 import { randomFillSync } from 'node:crypto'
+import { cpus } from 'node:os'
 import { ClusterClient, openSession, type Session } from '../../src/runtime/client'
 import { credentialsIn } from '../../test/integration/support/agent-process'
 import { connectEtcd } from './etcd-client'
@@ -36,6 +37,8 @@ function etcdWriter(task: ClientTask, value: Uint8Array): Write {
   }
 }
 
+const busyMs = (): number => cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0)
+
 async function measure(task: ClientTask): Promise<Measured> {
   const value = randomFillSync(new Uint8Array(task.valueBytes))
   const write = task.target.kind === 'quorate' ? await quorateWriter(task, value) : etcdWriter(task, value)
@@ -44,6 +47,8 @@ async function measure(task: ClientTask): Promise<Measured> {
   const endMs = beginMs + task.measureMs
   let errors = 0
   let next = 0
+  let busyBeforeMs = 0
+  setTimeout(() => { busyBeforeMs = busyMs() }, task.warmUpMs)
   const loop = (client: number, finished: () => void): void => {
     const sentMs = performance.now()
     if (sentMs >= endMs) { finished(); return }
@@ -55,9 +60,10 @@ async function measure(task: ClientTask): Promise<Measured> {
     })
   }
   await Promise.all(Array.from({ length: task.clients }, (_, client) => new Promise<void>((resolve) => { loop(client, resolve) })))
+  const coresBusy = (busyMs() - busyBeforeMs) / task.measureMs
   const sorted = Float64Array.from(latencies).sort()
   const percentile = (share: number): number => sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))] ?? Number.NaN
-  return { opsPerSecond: (sorted.length * 1000) / task.measureMs, p50Ms: percentile(0.5), p99Ms: percentile(0.99), errors }
+  return { opsPerSecond: (sorted.length * 1000) / task.measureMs, p50Ms: percentile(0.5), p99Ms: percentile(0.99), coresBusy, errors }
 }
 
 process.stdout.write(`${JSON.stringify(await measure(JSON.parse(process.argv[2] ?? '') as ClientTask))}\n`, () => { process.exit(0) })

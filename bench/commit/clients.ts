@@ -10,6 +10,7 @@ const CONNECTIONS_MAX = { quorate: 1, etcd: 4 } as const
 
 export const say = (text: string): void => { process.stderr.write(`${text}\n`) }
 export const rounded = (value: number): number => Number(value.toPrecision(4))
+export const ratio = (ours = Number.NaN, theirs = Number.NaN): number => rounded(ours / theirs)
 
 export function runClients(target: ClientTask['target'], clients: number, seconds: number): Promise<Measured> {
   const connections = Math.min(clients, CONNECTIONS_MAX[target.kind])
@@ -30,5 +31,5 @@ export function runClients(target: ClientTask['target'], clients: number, second
 /** The round with the median rate; its latencies belong to it. */
 export function middle(runs: readonly Measured[]): Omit<Measured, 'errors'> | null {
   const run = [...runs].sort((a, b) => a.opsPerSecond - b.opsPerSecond)[Math.floor(runs.length / 2)]
-  return run === undefined ? null : { opsPerSecond: rounded(run.opsPerSecond), p50Ms: rounded(run.p50Ms), p99Ms: rounded(run.p99Ms) }
+  return run === undefined ? null : { opsPerSecond: rounded(run.opsPerSecond), p50Ms: rounded(run.p50Ms), p99Ms: rounded(run.p99Ms), coresBusy: run.coresBusy && rounded(run.coresBusy) }
 }

@@ -1,4 +1,4 @@
-/** PostgreSQL with two standbys that both confirm every commit, written to by pgbench. Clients and standbys use local sockets, as our members do. */
+/** PostgreSQL with two standbys, of which one or both confirm every commit, written to by pgbench. Clients and standbys use local sockets, as our members do. */
 import { execFileSync } from 'node:child_process'
 import fs from 'node:fs'
 import path from 'node:path'
@@ -15,7 +15,7 @@ export interface Postgres {
 }
 
 /** Undefined where it is not installed. It refuses to run as root, so `folder` must be open to another user then. */
-export function startPostgres(folder: string, valueBytes: number): Postgres | undefined {
+export function startPostgres(folder: string, valueBytes: number, synchronous: 1 | 2): Postgres | undefined {
   const bin = [...fs.globSync('/usr/lib/postgresql/*/bin'), ...(process.env['PATH'] ?? '').split(path.delimiter)].find((each) => fs.existsSync(path.join(each, 'initdb')))
   if (bin === undefined) return undefined
   const user = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : undefined
@@ -27,7 +27,7 @@ export function startPostgres(folder: string, valueBytes: number): Postgres | un
   const stop = (): void => { for (const name of started) call('pg_ctl', 'stop', '-D', name, '-m', 'immediate') }
   try {
     call('initdb', '-D', 'n1', '-U', 'bench', '--no-sync')
-    fs.appendFileSync(path.join(folder, 'n1/postgresql.conf'), `listen_addresses = ''\nunix_socket_directories = '${folder}'\nsynchronous_standby_names = '2 (n2, n3)'\n`)
+    fs.appendFileSync(path.join(folder, 'n1/postgresql.conf'), `listen_addresses = ''\nunix_socket_directories = '${folder}'\nsynchronous_standby_names = 'ANY ${synchronous} (n2, n3)'\n`)
     for (const [at, name] of ['n1', 'n2', 'n3'].entries()) {
       if (at > 0) call('pg_basebackup', '-D', name, '-R', '-c', 'fast')
       call('pg_ctl', 'start', '-D', name, '-l', `${name}.log`, '-o', `-p ${FIRST_PORT + at} -c cluster_name=${name}`)

@@ -15,5 +15,7 @@ export interface Measured {
   readonly opsPerSecond: number
   readonly p50Ms: number
   readonly p99Ms: number
+  /** How many cores of the machine worked meanwhile. Close to all of them, processor time limits the rate. */
+  readonly coresBusy?: number | undefined
   readonly errors: number
 }
