@@ -7,6 +7,7 @@ import { areOptionsOf, type OptionsPlan, type OptionsRefusal } from '../../../co
 import type { Cluster } from './cluster'
 import type { LifeCode } from './node'
 import { leaderLast, leaderOf, votes } from './rollout-rules'
+import { steadyMoment } from './steady-moment'
 
 export type PlanCode = 'protocol-unsupported' | 'invalid-input'
 export type OptionsCode = PlanCode | OptionsRefusal | LifeCode
@@ -44,7 +45,7 @@ export async function planOptions(cluster: Cluster, wanted: ProtocolOptions): Pr
 }
 
 export async function look(cluster: Cluster): Promise<ClusterDerivation> {
-  const moment = await cluster.observeAnew()
+  const moment = await steadyMoment(cluster)
   return derive(moment, moment.atMs)
 }
 

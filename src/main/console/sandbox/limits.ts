@@ -14,6 +14,8 @@ export const SANDBOX_LIMITS = {
   killTimeoutMs: 3_000,
   /** While nobody leads, members are asked again this often. */
   leaderSearchEveryMs: 100,
+  /** Before a change is decided, an election or a late member is waited for so long. */
+  steadyTimeoutMs: 3_000,
   /** For each node when the console ends: the whole of it must be over in five seconds. */
   closeTimeoutMs: 3_000,
   /** A request that a node never answered is repeated after this long. */

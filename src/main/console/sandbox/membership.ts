@@ -16,6 +16,7 @@ import { addMember, memberAddress, nextNode, removeMember, type Changed, type Me
 import { refillInPlace } from './refill'
 import { replacement, swapOf } from './replacement'
 import { committedAmong, hasCaughtUp, leaderOf } from './rollout-rules'
+import { steadyMoment } from './steady-moment'
 
 export type TransferCode = ControlCode | 'protocol-unsupported' | 'wrong-state' | 'not-found'
 
@@ -58,7 +59,7 @@ function hasKindFor({ protocol }: Cluster, change: SandboxMemberChange): Result<
 
 /** Else a node would be started that nobody can let in. */
 async function mayDecide(cluster: Cluster): Promise<Result<null, MemberCode>> {
-  const moment = await cluster.observeAnew()
+  const moment = await steadyMoment(cluster)
   if (derive(moment, moment.atMs).state !== 'no-quorum') return ok(null)
   return fail('no-leader', 'The cluster has no quorum, so nobody can decide who its members are.', bringBack(cluster))
 }
@@ -71,7 +72,7 @@ async function mayRefill(cluster: Cluster, nodeId: string): Promise<Result<null,
   if (cluster.node(nodeId)?.state !== 'damaged') return fail('wrong-state', `${nodeId} is not damaged.`, 'To put another in its place all the same, replace it.')
   // Nobody has to let it in: it waits by itself until it has heard enough of the others.
   if (PROTOCOLS[cluster.protocol].leaderless === true) return ok(null)
-  const moment = await cluster.observeAnew()
+  const moment = await steadyMoment(cluster)
   if (derive(moment, moment.atMs).state !== 'no-quorum') return ok(null)
   return fail('no-leader', `${nodeId} cannot be refilled: the others are no quorum, and none of them alone is sure to hold everything.`,
     bringBack(cluster))

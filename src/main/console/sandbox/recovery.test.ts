@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { ok } from '../../../core/base'
+import { ok, present } from '../../../core/base'
 import { askedSandbox, FakeAgent, madeUpHome, startCluster, stateIn, wordOf } from './agents.fixture'
 import type { Sandbox } from './sandbox'
 
@@ -30,4 +30,27 @@ it('members that were given up never start again, though the console ends before
   members = ['n3']
   await expect.poll(() => sandbox.recover(clusterId)).toEqual(ok({ nodeId: 'n3', lost: ['n1', 'n2'] }))
   expect(stateIn(sandbox, clusterId).nodes).toMatchObject([{ nodeId: 'n3' }])
+})
+
+it('an election is waited for: it is no lost majority, and no reason to refuse a change', async () => {
+  let leader: string | null = null
+  class Member extends FakeAgent {
+    override post(message: Parameters<FakeAgent['post']>[0]): void {
+      this.word = wordOf(this.name.split('/')[1] ?? '', leader, ['n1', 'n2', 'n3'].map((id) => [id, 'voter']))
+      this.outcome = { kind: 'done' }
+      super.post(message)
+    }
+  }
+  const { directory, host } = madeUpHome(onTestFinished, (pid, name) => new Member(pid, name))
+  const sandbox = askedSandbox(onTestFinished, directory, () => host)
+  const clusterId = await startCluster(sandbox)
+  const cluster = present(sandbox.cluster(clusterId), 'the cluster')
+  const observeAnew = cluster.observeAnew.bind(cluster)
+  // The election ends after the first look at it.
+  cluster.observeAnew = () => observeAnew().finally(() => { leader = 'n1' })
+  expect(await sandbox.recover(clusterId)).toMatchObject({ error: { code: 'still-quorate' } })
+  leader = null
+  expect(await sandbox.planOptions(clusterId, { forwarding: true })).toMatchObject({ value: { refused: null } })
+  leader = null
+  expect(await sandbox.changeMembers(clusterId, { kind: 'remove', nodeId: 'n3' })).toEqual(ok({ nodeId: 'n3' }))
 })

@@ -12,6 +12,7 @@ import { fullestFirst, leadershipOrder, membersByLeader } from './leadership'
 import { SANDBOX_LIMITS } from './limits'
 import type { MemberCode } from './joining'
 import type { LifeCode } from './node'
+import { steadyMoment } from './steady-moment'
 
 export type RecoverCode = Exclude<MemberCode, 'too-many' | 'not-caught-up'> | 'still-quorate'
 
@@ -28,7 +29,7 @@ export async function recoverCluster(cluster: Cluster): Promise<Result<Recovered
   if (cluster.phase !== 'running') return fail('wrong-state', 'The cluster is not running.', 'Start it first: its members may all be there.')
   // An earlier console may have ended once the survivor had been told.
   if (cluster.lost.length > 0 && (await isLedWithout(cluster, cluster.lost))) return forget(cluster)
-  const moment = await cluster.observeAnew()
+  const moment = await steadyMoment(cluster)
   const { state, configuration } = derive(moment, moment.atMs)
   if (state !== 'no-quorum') {
     return fail('still-quorate', 'It is not certain that the majority is lost: enough members answer, or too little is known.', 'Change its members in the ordinary way, or look again in a moment.')
@@ -82,10 +83,17 @@ async function isLedWithout(cluster: Cluster, lost: readonly string[]): Promise<
   // There the voters were forced, and the data group lets the lost members go in the ordinary way.
   if (hasConfigurationGroup(cluster.protocol)) return (await cluster.control({ kind: 'change-members', mode: 'auto', changes: lost.map((id) => ({ kind: 'remove', id })) })).ok
   const endMs = performance.now() + AGENT_LIMITS.controlTimeoutMs
-  while (performance.now() < endMs && cluster.file.nodes.some(({ nodeId }) => !lost.includes(nodeId) && cluster.node(nodeId)?.state === 'running')) {
+  while (performance.now() < endMs && mayElect(cluster, lost)) {
     const members = membersByLeader(cluster.moment().observations)
     if (members.size > 0 && !lost.some((nodeId) => members.has(nodeId))) return true
     await new Promise((resolve) => setTimeout(resolve, SANDBOX_LIMITS.leaderSearchEveryMs))
   }
   return false
+}
+
+/** False if none of those that stay runs, or half of them are voters that were killed. */
+function mayElect(cluster: Cluster, lost: readonly string[]): boolean {
+  const staying = cluster.file.nodes.filter(({ nodeId }) => !lost.includes(nodeId))
+  const killed = staying.filter(({ nodeId, member }) => member === 'voter' && cluster.node(nodeId)?.state === 'killed')
+  return 2 * killed.length < staying.length && staying.some(({ nodeId }) => cluster.node(nodeId)?.state === 'running')
 }

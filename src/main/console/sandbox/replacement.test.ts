@@ -12,10 +12,10 @@ import { askedSandbox, FakeAgent, madeUpHome, startCluster, stateIn, wordOf } fr
 import type { Sandbox } from './sandbox'
 
 /** Long enough for a busy machine, but where running out of it is the story. */
-const patience = vi.hoisted(() => ({ catchUpMs: 20_000 }))
+const patience = vi.hoisted(() => ({ catchUpMs: 20_000, changeMs: 20_000 }))
 vi.mock('./limits', async (original) => {
   const actual = await original<typeof Limits>()
-  return { ...actual, SANDBOX_LIMITS: { ...actual.SANDBOX_LIMITS, replaceChangeTimeoutMs: 1_000, get replaceCatchUpTimeoutMs() { return patience.catchUpMs } } }
+  return { ...actual, SANDBOX_LIMITS: { ...actual.SANDBOX_LIMITS, get replaceChangeTimeoutMs() { return patience.changeMs }, get replaceCatchUpTimeoutMs() { return patience.catchUpMs } } }
 })
 
 let directory: string
@@ -58,6 +58,7 @@ class Member extends FakeAgent {
 
 beforeEach(() => {
   patience.catchUpMs = 20_000
+  patience.changeMs = 20_000
   told = []
   asked = []
   members = new Map([['n1', 'voter'], ['n2', 'voter'], ['n3', 'voter']])
@@ -202,6 +203,7 @@ describe('a member that is replaced', () => {
 
   it('is left alone where how it ended stays unknown; once the group says that it is none, removing it takes away what is left', async () => {
     const clusterId = await running()
+    patience.changeMs = 400
     answer = (control) => (isSwap(control) ? { kind: 'unknown', why: 'timed-out' } : null)
     await replace(clusterId, 'n2')
     await ended(clusterId, 'failed')
