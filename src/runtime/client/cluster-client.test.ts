@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
+import { farDeadline, pastDeadline } from '../../../test/integration/support/deadline'
 import { ClusterClient } from './cluster-client'
 import * as fixture from './scripted-node.fixture'
 import type { MemberAddress, Operation, Outcome } from './types'
@@ -21,7 +22,7 @@ function clientOf(members: readonly MemberAddress[]): ClusterClient {
 }
 
 const run = (client: ClusterClient, text: string, more: Partial<Operation> = {}): Promise<Outcome> => new Promise((done) => {
-  client.run({ kind: 'propose', payload: Buffer.from(text), repeatable: true, deadlineMs: performance.now() + 5_000, done, ...more })
+  client.run({ kind: 'propose', payload: Buffer.from(text), repeatable: true, deadlineMs: farDeadline(), done, ...more })
 })
 const soon = (): number => performance.now() + 150
 
@@ -59,7 +60,7 @@ test('a connection that breaks leaves what may be repeated to the next leader, a
 test('at the deadline: unknown if it was sent, failed if it certainly was not', async () => {
   const node = await scripted('n1', leads(1, silent))
   const client = clientOf([node])
-  expect(await run(client, 'sent', { deadlineMs: soon() })).toMatchObject({ kind: 'unknown' })
+  expect(await pastDeadline(run(client, 'sent'), () => node.proposals.length > 0)).toMatchObject({ kind: 'unknown' })
   node.behave(follows)
   const nobody = clientOf([await scripted('n2', follows)])
   expect(await run(nobody, 'held', { deadlineMs: soon() })).toMatchObject({ kind: 'failed', code: 'no-leader' })
@@ -96,11 +97,13 @@ test('a weak read needs no leader, and goes on past members that are behind, sil
   const members = [await scripted('n1', hasIt), await scripted('n2', hasIt), await scripted('n3', hasIt), await scripted('n4', hasIt)] as const
   const client = clientOf(members)
   for (const { nodeId } of members) expect(await run(client, 'k', { ...CAUSAL, member: nodeId, deadlineMs: Infinity })).toMatchObject({ source: { by: [nodeId] } })
-  members[0].behave(({ id }, reply) => { reply({ code: 'not-yet', id }) })
+  let refusals = 0
+  members[0].behave(({ id }, reply) => { refusals += 1; reply({ code: 'not-yet', id }) })
   members[1].behave(({ id }, reply) => { reply({ code: 'no-data', id }) })
   members[2].behave(silent)
   expect(await run(client, 'k', { ...CAUSAL, lane: 0, deadlineMs: Infinity })).toMatchObject({ kind: 'ok', source: { by: ['n4'], ...standing } })
-  expect(await run(client, 'k', { ...CAUSAL, member: 'n1', deadlineMs: soon() })).toMatchObject({ kind: 'failed', code: 'not-yet' })
+  refusals = 0
+  expect(await pastDeadline(run(client, 'k', { ...CAUSAL, member: 'n1' }), () => refusals > 1)).toMatchObject({ kind: 'failed', code: 'not-yet' })
   expect(await run(client, 'k', { ...CAUSAL, member: 'n2', deadlineMs: Infinity })).toMatchObject({ kind: 'failed', code: 'no-data' })
 })
 

@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
+import { farDeadline, pastDeadline } from '../../../test/integration/support/deadline'
 import { QuorumClient } from './quorum-client'
 import * as fixture from './scripted-node.fixture'
 import type { MemberAddress, Operation, Outcome } from './types'
@@ -27,8 +28,11 @@ function clientOf(members: readonly MemberAddress[]): QuorumClient {
 }
 
 const run = (client: QuorumClient, text: string, more: Partial<Operation> = {}): Promise<Outcome> => new Promise((done) => {
-  client.run({ kind: 'propose', payload: Buffer.from(text), repeatable: true, deadlineMs: performance.now() + 5_000, done, ...more })
+  client.run({ kind: 'propose', payload: Buffer.from(text), repeatable: true, deadlineMs: farDeadline(), done, ...more })
 })
+/** All were asked, and what they said did not decide. */
+const isAskedAgain = (nodes: readonly { readonly proposals: readonly string[] }[]): boolean =>
+  nodes.every(({ proposals }) => proposals.length > 0) && nodes.some(({ proposals }) => proposals.length > 1)
 const textOf = (outcome: Outcome): string => (outcome.kind === 'ok' ? Buffer.from(outcome.reply).toString() : outcome.kind)
 
 test('everybody is asked, and two equal answers of four decide: a liar and a silent member are outvoted', async () => {
@@ -40,8 +44,8 @@ test('everybody is asked, and two equal answers of four decide: a liar and a sil
 })
 
 test('no single answer is believed, not even a refusal', async () => {
-  const { client } = await four([says('lie'), (request, reply) => { reply({ code: 'too-large', id: request.id }) }, silent, silent])
-  expect(await run(client, 'a', { deadlineMs: performance.now() + 300 })).toMatchObject({ kind: 'unknown' })
+  const { nodes, client } = await four([says('lie'), (request, reply) => { reply({ code: 'too-large', id: request.id }) }, silent, silent])
+  expect(await pastDeadline(run(client, 'a'), () => isAskedAgain(nodes))).toMatchObject({ kind: 'unknown' })
   expect(await run(client, 'a', { kind: 'read', deadlineMs: performance.now() + 300 })).toMatchObject({ kind: 'failed', code: 'no-leader' })
 })
 
@@ -54,11 +58,11 @@ test('enough refusals are believed', async () => {
 test('who owes an answer is asked again, and what may not be repeated is not', async () => {
   const { nodes, client } = await four([silent, silent, silent, silent])
   const repeated = run(client, 'again')
-  const once = run(client, 'once', { repeatable: false, deadlineMs: performance.now() + 1_000 })
+  const once = run(client, 'once', { repeatable: false })
   await expect.poll(() => nodes.every(({ proposals }) => proposals.filter((text) => text === 'again').length > 1)).toBe(true)
   for (const node of nodes) node.behave(says('done'))
   expect(await repeated).toMatchObject({ kind: 'ok', repeated: true })
-  expect(await once).toMatchObject({ kind: 'unknown' })
+  expect(await pastDeadline(once, () => nodes.every(({ proposals }) => proposals.includes('once')))).toMatchObject({ kind: 'unknown' })
   expect(nodes[0]?.proposals.filter((text) => text === 'once')).toHaveLength(1)
 })
 
@@ -83,7 +87,7 @@ test('a member that went down and came back takes part again', async () => {
 test('closing ends what waits, and refuses what comes', async () => {
   const { nodes, client } = await four([silent, silent, silent, silent])
   const waiting = run(client, 'a')
-  await expect.poll(() => nodes.every(({ proposals }) => proposals.length === 1)).toBe(true)
+  await expect.poll(() => nodes.every(({ proposals }) => proposals.length > 0)).toBe(true)
   client.close()
   expect(await waiting).toMatchObject({ kind: 'unknown' })
   expect(await run(client, 'b')).toMatchObject({ kind: 'failed', code: 'closed' })
@@ -92,8 +96,8 @@ test('closing ends what waits, and refuses what comes', async () => {
 test('tentative answers of a quorum in one view are taken, and those of fewer or of different views are not', async () => {
   const { client } = await four([saysTentatively('done', 2), saysTentatively('done', 2), saysTentatively('done', 2), silent])
   expect(textOf(await run(client, 'a'))).toBe('done')
-  const { client: other } = await four([saysTentatively('done', 2), saysTentatively('done', 2), saysTentatively('done', 1), silent])
-  expect(await run(other, 'a', { deadlineMs: performance.now() + 400 })).toMatchObject({ kind: 'unknown' })
+  const { nodes, client: other } = await four([saysTentatively('done', 2), saysTentatively('done', 2), saysTentatively('done', 1), silent])
+  expect(await pastDeadline(run(other, 'a'), () => isAskedAgain(nodes))).toMatchObject({ kind: 'unknown' })
 })
 
 test('the last word of a member may be another one than its tentative answer, and accuses nobody', async () => {

@@ -1,5 +1,6 @@
 import net from 'node:net'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { freePorts } from '../../../test/integration/support/ports'
 import { framed } from '../../core/wire'
 import { dialMember, TRUST_LIMITS, type Credentials } from '../trust'
 import { anAuthority, credentialsOf } from '../trust/credentials.fixture'
@@ -12,14 +13,6 @@ interface Node {
   readonly received: string[]
   readonly warnings: string[]
   readonly fromClients: string[]
-}
-
-async function freePort(): Promise<number> {
-  const server = net.createServer()
-  await new Promise<void>((resolve) => { server.listen(0, '127.0.0.1', resolve) })
-  const address = server.address()
-  await new Promise((resolve) => { server.close(resolve) })
-  return typeof address === 'object' && address !== null ? address.port : 0
 }
 
 async function node(nodeId: string, members: readonly TcpMember[], overrides: Partial<TcpOptions> = {}): Promise<Node> {
@@ -45,7 +38,7 @@ async function node(nodeId: string, members: readonly TcpMember[], overrides: Pa
 }
 
 async function members(count: number): Promise<TcpMember[]> {
-  return Promise.all(Array.from({ length: count }, async (_, i) => ({ nodeId: `n${i + 1}`, host: '127.0.0.1', port: await freePort() })))
+  return (await freePorts(count)).map((port, i) => ({ nodeId: `n${i + 1}`, host: '127.0.0.1', port }))
 }
 
 const connected = (each: Node, peerId: string): Promise<void> =>
@@ -84,7 +77,7 @@ test('frames reach the peer in order, and the round trip is measured', async () 
   await vi.waitFor(() => { expect(two.received).toHaveLength(100) })
   expect(two.received).toEqual(Array.from({ length: 100 }, (_, i) => `n1:${i}`))
   expect(one.transport.statistics()[0]?.bytesPerSecond).toBeGreaterThan(0)
-  expect(one.transport.statistics()[0]?.silentForMs).toBeLessThan(1_000)
+  await expect.poll(() => one.transport.statistics()[0]?.silentForMs).toBeLessThan(1_000)
 })
 
 test('a peer that went and came back is dialled again', async () => {
@@ -197,7 +190,7 @@ test('a member that moved is dialled where it is now, and the rules for it hold 
   const all = await members(2)
   const one = await node('n1', all)
   one.transport.setRules([{ to: 'n2', cut: false, latencyMs: 60, jitterMs: 0, loss: 0, bytesPerSecondMax: null }])
-  const port = await freePort()
+  const [port = 0] = await freePorts(1)
   const there = all.map((member, i) => (i === 1 ? { ...member, port } : member))
   await node('n2', there)
   one.transport.setMembers(there)

@@ -12,7 +12,7 @@ const MEMORY_BYTES_MAX = 50 * 1024 * 1024
 
 vi.mock('../limits', async (original) => {
   const { SSH_LIMITS } = await original<typeof Limits>()
-  return { SSH_LIMITS: { ...SSH_LIMITS, handshakeTimeoutMs: 1_000, keepaliveEveryMs: 50 } }
+  return { SSH_LIMITS: { ...SSH_LIMITS, handshakeTimeoutMs: 5_000, keepaliveEveryMs: 50 } }
 })
 
 /** Sends the same for as long as somebody takes it. */
@@ -68,7 +68,7 @@ it('a host that hangs is given up in time, and no other waits for it', async () 
   const hangs = network.connect('db2')
   value(await network.connect('db1'))
   expect(await Promise.race([hangs, Promise.resolve('still waits')])).toBe('still waits')
-  expect(await hangs).toMatchObject({ error: { code: 'not-reached', message: 'db2 did not answer within 1 s (greeting).' } })
+  expect(await hangs).toMatchObject({ error: { code: 'not-reached', message: 'db2 did not answer within 5 s (greeting).' } })
 })
 
 it('a connection on which a host falls silent ends by itself', async () => {

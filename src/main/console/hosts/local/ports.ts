@@ -12,7 +12,7 @@ const [PORT_LOW, PORT_HIGH] = [20_000, 32_000]
 const TRIES_MAX = 2_000
 
 /** True if a server could listen there at this moment. */
-function isFree(host: string, port: number): Promise<boolean> {
+export function isFree(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer()
     server.once('error', () => resolve(false))
