@@ -73,6 +73,7 @@ async function runAll() {
   mkdirSync(results('.'), { recursive: true })
   // Hundreds of processes start the same few programs.
   process.env.NODE_COMPILE_CACHE = results('compiled')
+  process.env.QUORATE_E2E_PICTURES = 'none'
   const parts = []
   const part = async (title, work) => {
     const startedAt = Date.now()

@@ -40,7 +40,7 @@ export async function ordinaryUser(electron) {
     mkdirSync(folder, { recursive: true })
     chownSync(folder, idOf('-u'), idOf('-g'))
   }
-  const environment = { HOME: home, TMPDIR: path.join(home, 'tmp'), XDG_CACHE_HOME: path.join(home, 'cache'), XDG_CONFIG_HOME: path.join(home, 'config'), USER, LOGNAME: USER }
+  const environment = { HOME: home, TMPDIR: path.join(home, 'tmp'), XDG_CACHE_HOME: path.join(home, 'cache'), XDG_CONFIG_HOME: path.join(home, 'config'), NODE_COMPILE_CACHE: path.join(home, 'compiled'), USER, LOGNAME: USER }
   if (electron !== null) {
     const dist = path.join(home, 'electron')
     await shareFolder(electron.dist, dist)

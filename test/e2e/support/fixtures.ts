@@ -48,7 +48,8 @@ async function openInWindow(dataDirectory: string, firstCluster: boolean): Promi
 
 async function openInBrowser(dataDirectory: string, firstCluster: boolean): Promise<Opened> {
   const server = await launchServe({ dataDirectory, firstCluster })
-  const context = await (await sharedBrowser()).newContext({ viewport: WINDOW })
+  // Motion is dear without a graphics card. The stories in the real window keep it.
+  const context = await (await sharedBrowser()).newContext({ viewport: WINDOW, reducedMotion: 'reduce' })
   const page = await context.newPage()
   await page.goto(server.url)
   return {

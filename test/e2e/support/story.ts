@@ -16,9 +16,18 @@ export const AT_RISK = /^Writes go on\. .*; (losing one more stops writes|can lo
 export const WRITES_STOPPED = /^Writes have stopped/
 
 /** Runs every rule of axe in the page itself, which has no frames. Only violations are described: describing what passed takes most of the time. */
-export const accessibilityOf = (page: Page) => new AxeBuilder({ page }).setLegacyMode().options({ resultTypes: ['violations'] }).analyze()
+export async function accessibilityOf(page: Page) {
+  // Text that is still fading in has too little contrast.
+  await page.evaluate(async () => {
+    await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))
+    for (const each of document.getAnimations()) if (each.effect?.getComputedTiming().endTime !== Infinity) each.finish()
+  })
+  return new AxeBuilder({ page }).setLegacyMode().options({ resultTypes: ['violations'] }).analyze()
+}
 
+/** These pictures are for people to look at. `npm test` goes without them; either way the story goes on in the dark theme. */
 export async function inBothThemes(page: Page, name: string): Promise<void> {
+  if (process.env['QUORATE_E2E_PICTURES'] === 'none') return page.emulateMedia({ colorScheme: 'dark' })
   for (const scheme of ['light', 'dark'] as const) {
     await page.emulateMedia({ colorScheme: scheme })
     await page.screenshot({ path: screenshotPath(`${name}-${scheme}`), animations: 'disabled' })
@@ -71,11 +80,11 @@ export async function goTo(page: Page, tab: ClusterTab): Promise<void> {
   await page.getByRole('navigation', { name: 'Pages of this cluster' }).getByRole('link', { name: new RegExp(`^${tab}`) }).click()
 }
 
-/** As the state sentence names it; empty while it names none. */
+/** As the state sentence names it. An election is waited for. */
 export async function leaderOf(page: Page): Promise<string> {
-  return /(n\d) leads/.exec(await sentence(page).innerText())?.[1] ?? ''
+  return /(n\d) leads/.exec(await sentence(page).filter({ hasText: /n\d leads/ }).innerText())?.[1] ?? ''
 }
 
 export async function termOf(page: Page): Promise<number> {
-  return Number(/\(term (\d+)/.exec(await sentence(page).innerText())?.[1] ?? Number.NaN)
+  return Number(/\(term (\d+)/.exec(await sentence(page).filter({ hasText: /\(term \d/ }).innerText())?.[1])
 }

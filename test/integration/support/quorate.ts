@@ -17,8 +17,8 @@ export interface Running {
 }
 
 /** @param input null: standard input stays open */
-export function quorate(argv: readonly string[], input: string | null = ''): Running {
-  const child = spawn(process.execPath, [built.cliEntry, ...argv])
+export function quorate(argv: readonly string[], input: string | null = '', detached = false): Running {
+  const child = spawn(process.execPath, [built.cliEntry, ...argv], { detached })
   const told = { stdout: '', stderr: '' }
   for (const name of ['stdout', 'stderr'] as const) child[name].on('data', (part: Buffer) => { told[name] += part.toString() })
   child.stdin.on('error', () => undefined)
@@ -26,4 +26,5 @@ export function quorate(argv: readonly string[], input: string | null = ''): Run
   return { child, told, ended: once(child, 'close').then(([code]) => ({ code: code as number | null, ...told })) }
 }
 
-export const run = (...argv: readonly string[]): Promise<Ended> => quorate(argv).ended
+/** For a command that ends by itself. Linux shares the processor among sessions, and each member is one: so the command gets its own. */
+export const run = (...argv: readonly string[]): Promise<Ended> => quorate(argv, '', process.platform === 'linux').ended
