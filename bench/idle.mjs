@@ -1,0 +1,97 @@
+// npm run bench -- idle [--after 60] [--seconds 30]: what the app costs with one Raft cluster of 3 nodes and nothing to do, with its
+// window open and hidden. Linux only: it reads /proc. Switches behind a further `--` go to Electron.
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
+import { startDisplay } from '../scripts/setup/display.mjs'
+import { runStep } from '../scripts/setup/failure.mjs'
+import { isRoot } from '../scripts/setup/launch.mjs'
+import { inRoot } from '../scripts/setup/places.mjs'
+import { desktopEnvironment, prepareBuild, prepareDesktop } from '../scripts/setup/steps.mjs'
+
+const BUDGET = { open: { cpuPercent: 5, diskKilobytesPerSecond: 5 }, hidden: { cpuPercent: 2, diskKilobytesPerSecond: 5 } }
+const TICKS_PER_SECOND = 100
+const HIDING_MS = 3_000
+const STOP_TIMEOUT_MS = 10_000
+const WINDOW = 'require("electron").BrowserWindow.getAllWindows()[0]'
+
+function readProcess(pid) {
+  try {
+    const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1).split(' ').map(Number)
+    const bytes = Number(/^write_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))[1])
+    return [{ pid: Number(pid), parent: fields[1], ticks: fields[11] + fields[12], bytes }]
+  } catch {
+    return [] // It has ended, or belongs to another user.
+  }
+}
+
+function treeOf(pid) {
+  const all = readdirSync('/proc').filter((name) => /^\d+$/.test(name)).flatMap(readProcess)
+  const tree = all.filter((each) => each.pid === pid)
+  for (const member of tree) tree.push(...all.filter((each) => each.parent === member.pid))
+  return tree
+}
+
+async function costOf(pid, names, seconds) {
+  const before = new Map(treeOf(pid).map((each) => [each.pid, each]))
+  await sleep(seconds * 1000)
+  const after = treeOf(pid)
+  const rate = (some, key, unit) => Math.round((100 * some.reduce((sum, each) => sum + each[key] - (before.get(each.pid)?.[key] ?? 0), 0)) / unit / seconds) / 100
+  const cost = (some) => ({ cpuPercent: rate(some, 'ticks', TICKS_PER_SECOND / 100), diskKilobytesPerSecond: rate(some, 'bytes', 1000) })
+  return { all: cost(after), byProcess: Object.fromEntries([...Map.groupBy(after, (each) => names[each.pid] ?? 'others')].map(([name, some]) => [name, cost(some)])) }
+}
+
+/** Evaluates in the main process. No debugger touches the page: a test driver would keep it visible. */
+async function inMain(address, expression) {
+  const socket = new WebSocket(address)
+  await once(socket, 'open')
+  socket.send(JSON.stringify({ id: 1, method: 'Runtime.evaluate', params: { expression, includeCommandLineAPI: true, awaitPromise: true, returnByValue: true } }))
+  const { result, exceptionDetails } = JSON.parse((await once(socket, 'message'))[0].data).result
+  socket.close()
+  if (exceptionDetails) throw new Error(result.description)
+  return result.value
+}
+
+async function measure(child, afterSeconds, seconds) {
+  let said = ''
+  child.stderr.on('data', (chunk) => (said += chunk))
+  await sleep(afterSeconds * 1000)
+  const address = /Debugger listening on (\S+)/.exec(said)?.[1]
+  if (address === undefined || child.exitCode !== null) throw new Error(`The app does not run: ${said.slice(-500)}`)
+  const expectInPage = async (condition) => {
+    if (!(await inMain(address, `${WINDOW}.webContents.executeJavaScript(${JSON.stringify(condition)})`))) throw new Error(`In the page this does not hold: ${condition}`)
+  }
+  await expectInPage('!document.hidden && /an lose 1/.test(document.body.innerText)')
+  const names = await inMain(address, 'Object.fromEntries(require("electron").app.getAppMetrics().map(({ pid, type, name }) => [pid, name ?? { Browser: "main", Tab: "page" }[type] ?? type]))')
+  const open = await costOf(child.pid, names, seconds)
+  await inMain(address, `${WINDOW}.hide()`)
+  await sleep(HIDING_MS)
+  await expectInPage('document.hidden')
+  const hidden = await costOf(child.pid, names, seconds)
+  return { open: open.all, hidden: hidden.all, budget: BUDGET, byProcess: { open: open.byProcess, hidden: hidden.byProcess } }
+}
+
+// Standard output is for the JSON.
+console.log = console.error
+await runStep(async () => {
+  const { values, positionals } = parseArgs({ allowPositionals: true, options: { after: { type: 'string', default: '60' }, seconds: { type: 'string', default: '30' } } })
+  const electron = await prepareDesktop()
+  await prepareBuild()
+  const screen = await startDisplay()
+  // Not in the temporary folder: where that lies in memory, no write is counted.
+  const data = mkdtempSync(inRoot('out', 'idle-'))
+  const args = [...(isRoot() ? ['--no-sandbox'] : []), '--inspect=0', '--lang=en-US', ...positionals, inRoot(), '--data', data]
+  const child = spawn(electron.executable, args, { env: { ...process.env, ...desktopEnvironment(electron), DISPLAY: screen.display }, stdio: ['ignore', 'ignore', 'pipe'] })
+  const exited = once(child, 'exit')
+  try {
+    process.stdout.write(`${JSON.stringify(await measure(child, Number(values.after), Number(values.seconds)), null, 2)}\n`)
+  } finally {
+    child.kill('SIGTERM')
+    setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT_MS).unref()
+    await exited
+    screen.stop()
+    rmSync(data, { recursive: true, force: true })
+  }
+})
