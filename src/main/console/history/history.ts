@@ -66,7 +66,7 @@ export class History {
       onNewFile: () => this.expected.clear(),
     })
     const every = options.flushEveryMs === undefined ? HISTORY_LIMITS.flushEveryMs : options.flushEveryMs
-    this.timer = every === null ? null : setInterval(() => this.tick(), every)
+    this.timer = every === null ? null : setInterval(() => this.keeper.isDue() && this.tick(), every)
     this.timer?.unref()
   }
 
@@ -195,6 +195,7 @@ export class History {
   setRetention(days: number): void {
     this.retentionDays = days
     this.retainAtMs = Number.NEGATIVE_INFINITY
+    this.keeper.hasNews = true
   }
 
   /** The most the file may take; null: as the disk allows. */
@@ -214,12 +215,13 @@ export class History {
     return ['', '-wal'].reduce((sum, suffix) => sum + (statSync(this.options.file + suffix, { throwIfNoEntry: false })?.size ?? 0), 0)
   }
 
-  /** Writes what is in memory, retries after trouble, drops what is old. Runs each second by itself. */
+  /** Writes what is in memory, retries after trouble, drops what is old. Runs by itself: each second, or rarely while nothing happens. */
   tick(): void {
     this.keeper.flush()
     const nowMs = this.options.now()
     if (this.retentionDays === null || nowMs < this.retainAtMs) return
     const more = this.keeper.dropBefore(nowMs - this.retentionDays * DAY_MS)
+    this.keeper.hasNews ||= more
     this.retainAtMs = more ? nowMs : nowMs + HISTORY_LIMITS.retainEveryMs
   }
 

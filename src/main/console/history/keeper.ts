@@ -44,6 +44,9 @@ export class Keeper {
   private replacing = false
   private bytesMax: number | null = null
   private identity: string | null = null
+  private flushedAtMs = Number.NEGATIVE_INFINITY
+  /** More than the noise of figures waits for the next flush. */
+  hasNews = false
   trouble: DiskTrouble | null = null
   setAsideNotice: Sentence | null = null
 
@@ -55,7 +58,7 @@ export class Keeper {
   take(clusterId: string, observation: NodeObservation | null, samples: readonly Sample[]): void {
     if (this.closed) return
     if (this.stores !== null) {
-      if (observation !== null) this.stores.observations.append(observation)
+      if (observation !== null && this.stores.observations.append(observation)) this.hasNews = true
       this.stores.samples.append(clusterId, samples)
       return
     }
@@ -66,6 +69,7 @@ export class Keeper {
   /** True once the write is on the disk; false while it waits in memory. Writes must bear being run twice. */
   durably(write: Write): boolean {
     if (this.closed) return false
+    this.hasNews = true
     this.outbox.push(write)
     if (this.outbox.length > HISTORY_LIMITS.pendingWritesMax) this.outbox.shift()
     return this.isResting() ? false : this.attempt(() => this.drain())
@@ -82,9 +86,17 @@ export class Keeper {
     }
   }
 
+  /** Whether a flush is worth its writes now. */
+  isDue(): boolean {
+    const { file, now } = this.options
+    return this.hasNews || this.trouble !== null || Math.abs(now() - this.flushedAtMs) >= HISTORY_LIMITS.quietFlushEveryMs || fileIdentity(file) !== this.identity
+  }
+
   /** Brings everything in memory to the file, unless the disk has just refused. */
   flush(): void {
     if (this.closed || this.isResting()) return
+    this.hasNews = false
+    this.flushedAtMs = this.options.now()
     this.beginAnewIfRemoved()
     this.attempt(() => {
       this.drain()

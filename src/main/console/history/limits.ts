@@ -2,6 +2,8 @@
 export const HISTORY_LIMITS = {
   /** Observations and samples reach the file this often: what a crash can lose. */
   flushEveryMs: 1_000,
+  /** The same while no event comes, no log grows and no member changes its role. */
+  quietFlushEveryMs: 30_000,
   /** After the disk refused: the wait before the next try. */
   retryAfterMs: 5_000,
   /** How long to wait for a lock that another process holds. */

@@ -3,8 +3,7 @@ import { diff, fromJson, toJson, type Patch } from '../../../core/base'
 import type { ExpectedMember, NodeObservation } from '../../../core/observation'
 import type { Sqlite, Statement } from './database'
 import { HISTORY_LIMITS } from './limits'
-import { bodyOf, decodeSegment, encodeSegment, Replay, type Body, type StoredRecord } from './observation-stream'
-import { seal, unseal } from './sealed'
+import { bodyOf, decodeHead, decodeSegment, encodeHead, encodeSegment, isTurn, Replay, type Body, type StoredRecord } from './observation-stream'
 
 interface HeadRecord extends StoredRecord {
   /** Shares with the one before what did not change. */
@@ -61,17 +60,20 @@ export class ObservationStore {
     return [...this.streams.keys()]
   }
 
-  append(observation: NodeObservation): void {
+  /** Returns whether the observation is news: a turn, or a log that has moved. */
+  append(observation: NodeObservation): boolean {
     const stream = this.streamOf(observation.clusterId, observation.nodeId)
     const atMs = Math.round(observation.atMs)
-    if (!Number.isSafeInteger(atMs)) return
-    if (atMs < stream.lastAtMs && stream.lastAtMs - atMs < LATE_MS_MAX) return
+    if (!Number.isSafeInteger(atMs)) return false
+    if (atMs < stream.lastAtMs && stream.lastAtMs - atMs < LATE_MS_MAX) return false
     // While the disk refuses, nothing can be sealed: start over rather than grow without end.
     if (stream.head.length >= HISTORY_LIMITS.pendingObservationsMax) Object.assign(stream, { head: [], written: 0 })
     const body = bodyOf(observation)
     const before = stream.head.length === 0 ? null : stream.last
     const patch: Patch | undefined = before === null ? [body] : diff(before, body)
     this.extend(stream, atMs, patch ?? null, textOf(patch))
+    const [was, is] = [stream.head.at(-2)?.said, stream.head.at(-1)?.said]
+    return was === undefined || is === undefined || isTurn(was, is) || is.groups.some(({ log }, i) => log !== was.groups[i]?.log)
   }
 
   breakOff(clusterId: string): void {
@@ -102,7 +104,8 @@ export class ObservationStore {
         done.push(this.sealStream(stream))
         continue
       }
-      for (const { atMs, patch } of stream.head.slice(stream.written)) this.insertHead.run(stream.id, atMs, seal(Buffer.from(patch)))
+      const unwritten = stream.head.slice(stream.written)
+      if (unwritten[0] !== undefined) this.insertHead.run(stream.id, unwritten[0].atMs, encodeHead(unwritten))
       const written = stream.head.length
       done.push(() => (stream.written = written))
     }
@@ -190,18 +193,19 @@ export class ObservationStore {
     const broken = new Set<number>()
     for (const { stream_id, at_ms, data } of rows.iterate()) {
       const stream = byId.get(stream_id)
-      const bytes = unseal(data)
+      const records = decodeHead(at_ms, data)
       // A record that is damaged makes the ones built on it worthless, up to the next that stands by itself.
-      if (bytes === null || stream === undefined) {
+      if (records === null || stream === undefined) {
         broken.add(stream_id)
         if (stream !== undefined) stream.last = null
         continue
       }
-      const text = Buffer.from(bytes).toString('utf8')
-      if (broken.has(stream_id) && !text.startsWith('[')) continue
-      broken.delete(stream_id)
-      if (this.extend(stream, at_ms, text === '' ? null : (fromJson(text) as Patch), text)) stream.written += 1
-      else broken.add(stream_id)
+      for (const { atMs, patch } of records) {
+        if (broken.has(stream_id) && !patch.startsWith('[')) continue
+        broken.delete(stream_id)
+        if (this.extend(stream, atMs, patch === '' ? null : (fromJson(patch) as Patch), patch)) stream.written += 1
+        else broken.add(stream_id)
+      }
     }
   }
 

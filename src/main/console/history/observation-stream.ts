@@ -2,6 +2,7 @@
 import { deflateSync, inflateSync } from 'node:zlib'
 import { applyPatch, fromJson, type Patch } from '../../../core/base'
 import type { GroupObservation, NodeObservation } from '../../../core/observation'
+import { pack, unpack, unseal } from './sealed'
 
 /** One record: when it was said, and how it differs from the one before; '' where it does not. */
 export interface StoredRecord {
@@ -27,6 +28,16 @@ export function encodeSegment(records: readonly StoredRecord[]): Buffer {
     return item
   })
   return deflateSync(`[${items.join(',')}]`)
+}
+
+/** A row of the head: the records of one flush. */
+export const encodeHead = (records: readonly StoredRecord[]): Buffer => pack(records.map(({ atMs, patch }) => `${atMs} ${patch}`).join('\n'))
+
+/** Null if the row is damaged. Older versions wrote one sealed row for each record. */
+export function decodeHead(atMs: number, data: Uint8Array): readonly StoredRecord[] | null {
+  const single = unseal(data)
+  if (single !== null) return [{ atMs, patch: Buffer.from(single).toString() }]
+  return unpack(data)?.toString().split('\n').map((line) => ({ atMs: Number.parseInt(line), patch: line.slice(line.indexOf(' ') + 1) })) ?? null
 }
 
 const INTEGER = /^-?\d{1,40}$/

@@ -7,7 +7,7 @@ import type { Sample } from '../../../core/observe'
 import { aggregateOf, Buckets, ChunkWriter, decodeTimes, decodeValues, encodeTimes, encodeValues, stepFor } from '../../../core/series'
 import type { Sqlite, Statement } from './database'
 import { HISTORY_LIMITS } from './limits'
-import { seal, unseal } from './sealed'
+import { pack, seal, unpack, unseal } from './sealed'
 
 interface Series {
   readonly id: number
@@ -57,12 +57,14 @@ const median = (values: readonly number[]): number => [...values].sort((left, ri
 export class SampleStore {
   private readonly db: Sqlite
   private readonly insertHead: Statement
+  private readonly selectChunks: Statement
   private readonly clusters = new Map<string, Cluster>()
   private nextSeriesId = 1
 
   constructor(db: Sqlite) {
     this.db = db
     this.insertHead = db.prepare('INSERT INTO sample_head (cluster_id, data) VALUES (?, ?)')
+    this.selectChunks = db.prepare('SELECT * FROM chunk WHERE series_id = ? AND to_ms >= ? AND from_ms <= ? ORDER BY to_ms')
     this.load()
   }
 
@@ -89,7 +91,7 @@ export class SampleStore {
         done.push(this.sealCluster(clusterId, cluster))
       } else if (cluster.pending.length > 0) {
         const { buffer } = Float64Array.from(cluster.pending)
-        this.insertHead.run(clusterId, seal(new Uint8Array(buffer)))
+        this.insertHead.run(clusterId, pack(new Uint8Array(buffer)))
         const taken = cluster.pending.length
         done.push(() => (cluster.pending = cluster.pending.slice(taken)))
       }
@@ -147,7 +149,8 @@ export class SampleStore {
       this.nextSeriesId = Math.max(this.nextSeriesId, id + 1)
     }
     for (const { cluster_id, data } of this.db.prepare<[], { cluster_id: string; data: Uint8Array }>('SELECT cluster_id, data FROM sample_head ORDER BY id').iterate()) {
-      const bytes = unseal(data)
+      // Older versions did not compress these rows.
+      const bytes = unseal(data) ?? unpack(data)
       if (bytes === null || bytes.length % 24 !== 0) continue
       const triples = new Float64Array(new Uint8Array(bytes).buffer)
       const cluster = this.clusterOf(cluster_id)
@@ -228,8 +231,7 @@ export class SampleStore {
   }
 
   private readChunks(seriesId: number, fromMs: number, toMs: number, buckets: Buckets, times: Map<number, Float64Array | null>): void {
-    const rows = this.db.prepare<[number, number, number], ChunkRow>('SELECT * FROM chunk WHERE series_id = ? AND to_ms >= ? AND from_ms <= ? ORDER BY to_ms')
-    for (const row of rows.iterate(seriesId, fromMs, toMs)) {
+    for (const row of this.selectChunks.iterate(seriesId, fromMs, toMs) as Iterable<ChunkRow>) {
       const { minimum, maximum, last, sum, count } = row
       const whole = row.from_ms >= fromMs && row.to_ms <= toMs
       if (whole && minimum !== null && maximum !== null && last !== null) {

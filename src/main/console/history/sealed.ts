@@ -18,3 +18,17 @@ export function unseal(sealed: unknown): Uint8Array | null {
   const bytes = sealed.subarray(4)
   return Buffer.from(sealed.buffer, sealed.byteOffset, 4).readUInt32LE(0) === checksum(bytes) ? bytes : null
 }
+
+const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
+
+/** Compresses quickly. zlib's own checksum guards the result. */
+export const pack = (bytes: Uint8Array | string): Buffer => zlib.deflateSync(bytes, { level: 1 })
+
+/** null: not what was packed. */
+export function unpack(packed: Uint8Array): Buffer | null {
+  try {
+    return zlib.inflateSync(packed, { maxOutputLength: UNPACKED_BYTES_MAX })
+  } catch {
+    return null
+  }
+}

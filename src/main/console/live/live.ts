@@ -9,6 +9,8 @@ import {
 
 /** Observations that arrive within this time are told as one moment. */
 const GATHER_MS = 40
+/** A view is derived again without a new answer only at this age. At the usual poll interval the next answers come sooner. */
+const RENEW_AFTER_MS = 600
 
 export interface Settled {
   readonly moment: ClusterMoment
@@ -38,6 +40,8 @@ interface Entry {
   told: ClusterMoment | null
   pending: NodeObservation[]
   changed: boolean
+  /** The last view came of new answers. */
+  isAnswered?: boolean
   earlier: Earlier
   /** As it was last told to those who watch; null if it was not told yet. */
   view: ClusterView | null
@@ -62,7 +66,7 @@ function settle(entry: Entry, options: Omit<LiveOptions, 'onSettled'>): Settled 
   const view = viewOf(entry, options)
   const { moment, derivation, thresholds } = view
   const events = observations.length > 0 ? eventsBetween(told, moment, thresholds, earlier) : []
-  Object.assign(entry, { timer: null, pending: [], changed: false, earlier: remember(earlier, moment, thresholds), view, told: observations.length > 0 ? moment : told } satisfies Partial<Entry>)
+  Object.assign(entry, { timer: null, pending: [], changed: false, isAnswered: observations.length > 0, earlier: remember(earlier, moment, thresholds), view, told: observations.length > 0 ? moment : told } satisfies Partial<Entry>)
   return { moment, observations, events, changed, derivation }
 }
 
@@ -148,7 +152,7 @@ export function createLive(options: LiveOptions) {
     },
     /** Time passed: what nobody renewed gets older. */
     tick: (): void => {
-      for (const entry of entries.values()) if (!entry.timer) tell(entry)
+      for (const entry of entries.values()) if (!entry.timer && (!entry.isAnswered || Math.abs(options.nowMs() - (entry.view?.moment.atMs ?? 0)) >= RENEW_AFTER_MS)) tell(entry)
     },
     /** The next moment of each cluster is compared with nothing: what lies between was not seen. */
     forgetBefore: (): void => {
