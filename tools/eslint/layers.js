@@ -56,7 +56,7 @@ export const LAYERS = [
   row(`${R}/bridge`, ['src/contract', 'src/core/base', 'src/wire'], false, []),
   // A console made up in the page, for development and tests: it derives its alerts and events as the real one does.
   row(`${R}/bridge/fake`, ['src/contract', 'src/core', 'src/wire', `${R}/bridge`], false, []),
-  row(`${R}/composables`, ['src/contract', 'src/core', 'src/wire', `${R}/bridge`], false, ['vue', 'pinia', 'vue-i18n', 'chart.js']),
+  row(`${R}/composables`, ['src/contract', 'src/core', 'src/wire', `${R}/bridge`, `${R}/ui/intl`, `${R}/ui/ticking`], false, ['vue', 'pinia', 'vue-i18n', 'chart.js']),
   // Parts of screens that several screens show, drawn with the components.
   ...['consensus', 'drawing', 'fence', 'sandbox'].map((each) => row(`${R}/composables/${each}`, ['src/contract', 'src/core', `${R}/bridge`, `${R}/composables`, `${R}/ui`], false, ['vue', 'pinia', 'vue-i18n', 'lucide-vue-next'])),
   row(`${R}/composables/incidents`, [...FEATURE_MAY, 'src/wire'], false, VUE),

@@ -3,6 +3,7 @@
 import { computed } from 'vue'
 import { useNow } from './ticking'
 import { fill, spanText, useUiWords } from './words'
+import { dateFormat } from './intl'
 
 const props = defineProps<{ atMs: number; nowMs?: number | null; plain?: boolean }>()
 const words = useUiWords()
@@ -10,7 +11,7 @@ const ticking = useNow()
 const ageMs = computed(() => Math.max(0, (props.nowMs ?? ticking.value) - props.atMs))
 const span = computed(() => spanText(Math.floor(ageMs.value / 1000) * 1000, words.value.units))
 const text = computed(() => (ageMs.value < 1000 ? words.value.now : props.plain ? span.value : fill(words.value.ago, { age: span.value })))
-const exact = computed(() => new Intl.DateTimeFormat(words.value.locale, { dateStyle: 'medium', timeStyle: 'medium' }).format(props.atMs))
+const exact = computed(() => dateFormat(words.value.locale, { dateStyle: 'medium', timeStyle: 'medium' }).format(props.atMs))
 </script>
 
 <template>

@@ -4,6 +4,7 @@ import { computed } from 'vue'
 import Tooltip from './Tooltip.vue'
 import { useNow } from './ticking'
 import { fill, spanText, useUiWords, type UnknownWhy } from './words'
+import { dateFormat } from './intl'
 
 const props = defineProps<{
   claim: { readonly value: string | number | bigint | null; readonly by: string; readonly atMs: number } | { readonly unknown: string; readonly by: string; readonly atMs: number }
@@ -19,7 +20,7 @@ const shown = computed(() => props.text ?? ('value' in props.claim ? String(prop
 const reason = computed(() => ('value' in props.claim ? null : (words.value.unknownBecause[props.claim.unknown as UnknownWhy] ?? words.value.unknown)))
 const said = computed(() => {
   const age = spanText(Math.floor(Math.max(0, (props.nowMs ?? ticking.value) - props.claim.atMs) / 100) * 100, words.value.units)
-  const time = new Intl.DateTimeFormat(words.value.locale, { timeStyle: 'medium' }).format(props.claim.atMs)
+  const time = dateFormat(words.value.locale, { timeStyle: 'medium' }).format(props.claim.atMs)
   const by = fill(words.value.saidBy, { name: props.byName ?? props.claim.by })
   return `${by} ${fill(words.value.saidAt, { time, age: fill(words.value.ago, { age }) })}`
 })

@@ -3,6 +3,7 @@
 import { computed } from 'vue'
 import Tooltip from './Tooltip.vue'
 import { useUiWords, type UnknownWhy } from './words'
+import { numberFormat } from './intl'
 
 const props = withDefaults(
   defineProps<{ value: number | bigint | string | null | { readonly unknown: string }; unit?: string; size?: 'text' | 'm' | 'l'; label?: string }>(),
@@ -18,7 +19,7 @@ const text = computed(() => {
   const { value } = props
   if (typeof value === 'string') return value
   if (typeof value !== 'number' && typeof value !== 'bigint') return ''
-  return new Intl.NumberFormat(words.value.locale, { maximumFractionDigits: 0 }).format(value)
+  return numberFormat(words.value.locale, { maximumFractionDigits: 0 }).format(value)
 })
 </script>
 

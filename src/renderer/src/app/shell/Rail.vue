@@ -59,11 +59,11 @@ const add = (id: string): void => void router.push({ name: id })
     <hr class="rule">
     <ol ref="marks" class="clusters" @pointerenter="hold" @pointerleave="held = null" @dragover.prevent @drop="drop">
       <li
-        v-for="({ cluster, ...rank }) in shown" :key="cluster.id" draggable="true" :class="{ over: over === cluster.id && dragged !== cluster.id }"
+        v-for="({ cluster, ranked }) in shown.map((each) => ({ cluster: each.cluster, ranked: each }))" :key="cluster.id" draggable="true" :class="{ over: over === cluster.id && dragged !== cluster.id }"
         @dragstart="dragged = cluster.id" @dragenter="over = cluster.id" @dragend="dragged = over = null"
         @keydown.alt.up.prevent="moveBy(cluster.id, -1)" @keydown.alt.down.prevent="moveBy(cluster.id, 1)"
       >
-        <RailCluster :ranked="{ cluster, ...rank }" :initials="initials.get(cluster.id) ?? ''" :current="route.params['clusterId'] === cluster.id" />
+        <RailCluster :ranked="ranked" :initials="initials.get(cluster.id) ?? ''" :current="route.params['clusterId'] === cluster.id" />
       </li>
       <li v-if="more > 0"><RouterLink class="item more" to="/" :aria-label="t('overview.more', { n: more })" :aria-current="undefined">+{{ more }}</RouterLink></li>
       <li v-else class="end" @dragenter="over = 'end'" />

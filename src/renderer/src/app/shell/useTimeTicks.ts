@@ -1,5 +1,7 @@
 import { onScopeDispose, shallowRef, watch, type Ref } from 'vue'
 import { useConsole, useSentence } from '../../composables'
+import { useSteady } from '../../composables/moments/useSteady'
+import { useEvery } from '../../ui/ticking'
 import type { TimeTick, TimeWindow } from './time-scale'
 
 const EVENTS_MAX = 500
@@ -22,10 +24,7 @@ export function useTimeTicks(window: Ref<TimeWindow>, clusterId: Ref<string | nu
   }
   // A window that grows with a young console is read again when it has doubled, not at every second.
   watch([clusterId, () => Math.round(Math.log2(window.value.toMs - window.value.fromMs))], () => void load(), { immediate: true })
-  const timer = setInterval(() => void load(), AGAIN_MS)
-  onScopeDispose(() => {
-    clearInterval(timer)
-    current?.abort()
-  })
-  return ticks
+  useEvery(AGAIN_MS, () => void load())
+  onScopeDispose(() => current?.abort())
+  return useSteady(() => ticks.value)
 }

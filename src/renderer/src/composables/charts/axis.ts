@@ -1,4 +1,5 @@
 /** Ticks of a time axis, without a date library: round local times, at most as many as there is room for. */
+import { dateFormat } from '../../ui/intl'
 
 const SECOND = 1_000
 const MINUTE = 60 * SECOND
@@ -25,12 +26,11 @@ export function timeTicks(fromMs: number, toMs: number, ticksMax: number, offset
 
 /** As much of the time as the distance between ticks needs. */
 export function tickText(atMs: number, stepMs: number, locale: string): string {
-  const date = new Date(atMs)
-  if (stepMs >= DAY) return date.toLocaleDateString(locale, { month: 'short', day: 'numeric' })
+  if (stepMs >= DAY) return dateFormat(locale, { month: 'short', day: 'numeric' }).format(atMs)
   const clock = { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' } as const
-  return date.toLocaleTimeString(locale, stepMs < MINUTE ? { ...clock, second: '2-digit' } : clock)
+  return dateFormat(locale, stepMs < MINUTE ? { ...clock, second: '2-digit' } : clock).format(atMs)
 }
 
 export function clockText(atMs: number, locale: string): string {
-  return new Date(atMs).toLocaleTimeString(locale, { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' })
+  return dateFormat(locale, { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' }).format(atMs)
 }

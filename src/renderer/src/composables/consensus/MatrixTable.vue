@@ -8,6 +8,7 @@ import { numberOfText } from '../fence/fence'
 import ClaimText from '../../ui/ClaimText.vue'
 import EpochChip from '../../ui/EpochChip.vue'
 import { spanText, useUiWords } from '../../ui/words'
+import { numberFormat } from '../../ui/intl'
 
 const props = defineProps<{
   matrix: DisagreementMatrix
@@ -25,7 +26,7 @@ function textOf(cell: MatrixCell): string {
   const { value } = cell.claim
   if (cell.column === 'age') return spanText(Math.max(0, props.nowMs - Number(value)), words.value.units)
   if (cell.column === 'leader' && value === props.noLeader) return t('consensus.matrix.noLeader')
-  if (FIGURES.includes(cell.column) && /^\d+$/.test(value)) return new Intl.NumberFormat(locale.value).format(BigInt(value))
+  if (FIGURES.includes(cell.column) && /^\d+$/.test(value)) return numberFormat(locale.value).format(BigInt(value))
   return value
 }
 const epochOf = (cell: MatrixCell): bigint | null => (cell.column === 'fence' && 'value' in cell.claim ? numberOfText(cell.claim.value) : null)

@@ -4,6 +4,7 @@ import { isUnknown, type Measured, type NodeObservation } from '../../../../core
 import type { ClusterDerivation, Place, TopologyLink, TopologyNode } from '../../../../core/observe/types'
 import type { FaultInForce, NodeProcessState } from '../../../../contract/sandbox'
 import type { DrawingLink, DrawingNode, Glyph } from '../../ui/drawing/glyphs'
+import { numberFormat } from '../../ui/intl'
 
 export type Say = (key: string, parameters?: Readonly<Record<string, string | number>>) => string
 
@@ -58,19 +59,10 @@ export function weightOf(rttMs: Measured<number>): number {
   return Math.round(Math.max(1, Math.min(4, 3.4 - Math.log10(Math.max(0.05, rttMs)) * 0.9)) * 10) / 10
 }
 
-/** Making a format costs far more than using it, and every link is formatted again with every answer. */
-const formats = new Map<string, Intl.NumberFormat>()
-function formatOf(locale: string, options: Intl.NumberFormatOptions): Intl.NumberFormat {
-  const key = JSON.stringify([locale, options])
-  const format = formats.get(key) ?? new Intl.NumberFormat(locale, options)
-  formats.set(key, format)
-  return format
-}
-
 export function rttText(rttMs: Measured<number>, locale: string): string | null {
   if (isUnknown(rttMs)) return null
   const digits = rttMs < 1 ? 2 : rttMs < 10 ? 1 : 0
-  return `${formatOf(locale, { minimumFractionDigits: digits, maximumFractionDigits: digits }).format(rttMs)} ms`
+  return `${numberFormat(locale, { minimumFractionDigits: digits, maximumFractionDigits: digits }).format(rttMs)} ms`
 }
 
 /** The kinds sent on a link now, the busiest first, each per second; null where nothing is sent. */
@@ -87,7 +79,7 @@ const RATE_KINDS_SHOWN = 2
 export function rateText(link: TopologyLink, say: Say, locale: string): string | null {
   const rates = ratesOf(link)
   if (rates.length === 0) return null
-  const number = formatOf(locale, { maximumSignificantDigits: 3 })
+  const number = numberFormat(locale, { maximumSignificantDigits: 3 })
   const named = rates.slice(0, RATE_KINDS_SHOWN).map((rate) => `${kindText(rate.kind, say)} ${number.format(rate.perSecond)}`)
   const rest = rates.slice(RATE_KINDS_SHOWN).reduce((sum, rate) => sum + rate.perSecond, 0)
   return `${named.join(' · ')}${rest > 0 ? ` · +${number.format(rest)}` : ''}/s`
@@ -120,7 +112,7 @@ export function drawingLinks(derivation: ClusterDerivation, faults: readonly Fau
     const isFaulted = faulted.has(`${link.from}>${link.to}`)
     const behind = derivation.configuration && derivation.lag.find(({ by, nodeId }) => by === link.from && nodeId === link.to)?.entries
     return {
-      ...(typeof behind === 'bigint' && { lagText: say('route.behind', { amount: formatOf(locale, {}).format(behind) }) }),
+      ...(typeof behind === 'bigint' && { lagText: say('route.behind', { amount: numberFormat(locale, {}).format(behind) }) }),
       from: link.from, to: link.to, state: link.state, weight: weightOf(link.rttMs), rttText: rtt, rateText: rates, faulted: isFaulted,
       description: [title, say(`drawing.linkState.${link.state}`), rtt, rates, isFaulted ? say('drawing.faulted') : null].filter((part) => part !== null).join(', '),
     }

@@ -1,6 +1,7 @@
 /** Numbers and times in the user's language: tabular, with units, with sensible precision. */
 import { computed, type ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { dateFormat, numberFormat } from '../../ui/intl'
 
 const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'] as const
 const SECOND_MS = 1_000
@@ -12,11 +13,11 @@ export function createFormat(locale: string, unit: (name: 'ms' | 's' | 'min' | '
   const numbers = new Map<number, Intl.NumberFormat>()
   const number = (value: number | bigint, decimals = 0): string => {
     let format = numbers.get(decimals)
-    if (!format) numbers.set(decimals, (format = new Intl.NumberFormat(locale, { minimumFractionDigits: decimals, maximumFractionDigits: decimals })))
+    if (!format) numbers.set(decimals, (format = numberFormat(locale, { minimumFractionDigits: decimals, maximumFractionDigits: decimals })))
     return format.format(value)
   }
-  const clockFormat = new Intl.DateTimeFormat(locale, { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' })
-  const dateTimeFormat = new Intl.DateTimeFormat(locale, { year: 'numeric', month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' })
+  const clockFormat = dateFormat(locale, { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' })
+  const dateTimeFormat = dateFormat(locale, { year: 'numeric', month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' })
   const two = (ms: number, big: number, bigName: string, small: number, smallName: string): string => {
     const rest = Math.floor((ms % big) / small)
     return `${number(Math.floor(ms / big))} ${bigName}${rest > 0 ? ` ${rest} ${smallName}` : ''}`

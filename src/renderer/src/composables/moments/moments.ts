@@ -3,34 +3,19 @@
  * that show the cluster.
  */
 import { defineStore } from 'pinia'
-import { computed, onScopeDispose, shallowReactive, toValue, type ComputedRef, type MaybeRefOrGetter } from 'vue'
+import { computed, toValue, type ComputedRef, type MaybeRefOrGetter } from 'vue'
 import type { ClusterView } from '../../../../contract/clusters'
-import { applyPatch } from '../../../../core/base'
 import type { ClusterMoment } from '../../../../core/observation'
 import { asOf, DEFAULT_THRESHOLDS, derive, type ClusterDerivation } from '../../../../core/observe'
-import { useConsole } from '../connection/console'
 import { useTime } from '../time/time'
 import { momentAt, type MomentView } from './recording'
+import { useLiveViews } from './useLiveViews'
 import { useRecordings } from './useRecordings'
 
 export type ViewStatus = 'loading' | 'ready' | 'unavailable'
 interface View {
   readonly status: ViewStatus
   readonly view: ClusterView | MomentView | null
-}
-
-/** Each cluster as the console sees it now. Only changes come; where one was missed, all views are asked for again. */
-function useLiveViews(): ReadonlyMap<string, ClusterView> {
-  const client = useConsole()
-  const live = shallowReactive(new Map<string, ClusterView>())
-  const open = (): (() => void) => client.open('clusters.views', {}, ({ clusterId, patch }, missed) => {
-    if (missed === 0) return void live.set(clusterId, applyPatch(live.get(clusterId), patch) as ClusterView)
-    close()
-    close = open()
-  })
-  let close = open()
-  onScopeDispose(() => close())
-  return live
 }
 
 /** One of each per cluster, made when it is first asked for. */

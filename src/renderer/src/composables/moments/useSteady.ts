@@ -1,8 +1,8 @@
 import { computed, type ComputedRef } from 'vue'
-import { diff } from '../../../../core/base'
+import { applyPatch, diff } from '../../../../core/base'
 
-/** A computed value that stays the same object while its content does, so that not every answer of a member renders every control. */
+/** A computed value of plain data whose parts stay the same objects while their content does, so that only what changed is rendered again. */
 export const useSteady = <Value>(make: () => Value): ComputedRef<Value> => computed((before) => {
-  const now = make()
-  return before !== undefined && diff(before, now) === undefined ? before : now
+  const patch = diff(before, make())
+  return (patch === undefined ? before : applyPatch(before, patch)) as Value
 })

@@ -1,6 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef, watch } from 'vue'
 import { isInForce, quietUntilMs } from '../../../../contract/silences'
+import { diff } from '../../../../core/base'
 import type { ClusterDerivation, Need } from '../../../../core/observe'
 import { useAlerts } from '../alerts/alerts'
 import { useSilences } from '../alerts/silences'
@@ -8,6 +9,7 @@ import { useClusters } from '../clusters/clusters'
 import { useIncidents } from '../incidents/incidents'
 import { isOpenAt } from '../incidents/model'
 import { useMoments } from '../moments/moments'
+import { useSteady } from '../moments/useSteady'
 import { useTime } from '../time/time'
 import { sectionOf, steady, worstFirst, type Rank, type Ranked, type SteadyRank } from './model'
 
@@ -38,14 +40,15 @@ export const useRanking = defineStore('ranking', () => {
   const ranks = shallowRef<ReadonlyMap<string, SteadyRank>>(new Map())
   // Once a second, not at each word of each member.
   watch([() => time.viewMs, () => time.nowMs, () => clusters.list], ([viewMs], [wasMs]) => {
-    ranks.value = new Map((clusters.list ?? []).flatMap(({ id }) => {
+    const next = new Map((clusters.list ?? []).flatMap(({ id }) => {
       const status = statusOf(id)
       const known = viewMs === null && wasMs === null ? ranks.value.get(id) : undefined
-      return status === null ? [] : [[id, steady(known, rankOf(status), time.nowMs)]]
+      return status === null ? [] : [[id, steady(known, rankOf(status), time.nowMs)] as const]
     }))
+    if (diff([...ranks.value], [...next]) !== undefined) ranks.value = next
   }, { immediate: true })
 
-  const ranked = computed(() => (clusters.list ?? []).map((cluster): Ranked => {
+  const ranked = useSteady(() => (clusters.list ?? []).map((cluster): Ranked => {
     const rank = ranks.value.get(cluster.id) ?? rankOf(statusOf(cluster.id))
     return { ...rank, cluster, isSilenced: rank.need !== 'well' && isSilenced(cluster.id) }
   }).sort(worstFirst))

@@ -3,9 +3,9 @@
  * caught up with the present.
  */
 import { defineStore } from 'pinia'
-import { computed, onScopeDispose, shallowRef, watch } from 'vue'
+import { computed, shallowRef, watch } from 'vue'
 import { useConsole } from '../connection/console'
-import { useTicking } from './ticking'
+import { useEvery, useNow } from '../../ui/ticking'
 
 export const TIME_LIMITS = { tickMs: 1_000, frameMs: 100, extentEveryMs: 15_000, firstExtentEveryMs: 2_000, liveWithinMs: 750, stepMs: 1_000, longStepMs: 30_000 } as const
 export const SPEEDS = [1, 2, 5, 10, 30, 60] as const
@@ -13,7 +13,7 @@ export type Speed = (typeof SPEEDS)[number]
 
 export const useTime = defineStore('time', () => {
   const client = useConsole()
-  const nowMs = useTicking(TIME_LIMITS.tickMs)
+  const nowMs = useNow()
   const mode = shallowRef<'live' | 'at'>('live')
   const heldAtMs = shallowRef(Date.now())
   const playing = shallowRef(false)
@@ -49,24 +49,23 @@ export const useTime = defineStore('time', () => {
     if (result.ok) extentFromMs.value = result.value.fromMs
   }
   let lastFrameMs = 0
-  const frame = setInterval(() => {
+  function playOn(): void {
     const now = Date.now()
     const passed = now - lastFrameMs
     lastFrameMs = now
-    if (!playing.value || isLive.value) return
     const next = heldAtMs.value + passed * speed.value
     if (next >= now - TIME_LIMITS.liveWithinMs && speed.value > 1) goLive()
     else heldAtMs.value = Math.min(next, now)
-  }, TIME_LIMITS.frameMs)
-  const extentTimer = setInterval(() => void readExtent(), TIME_LIMITS.extentEveryMs)
-  // A fresh console has recorded nothing yet: its first moment is wanted soon.
-  const firstTimer = setInterval(() => extentFromMs.value === null && void readExtent(), TIME_LIMITS.firstExtentEveryMs)
-  watch(playing, () => (lastFrameMs = Date.now()))
-  onScopeDispose(() => {
-    clearInterval(frame)
-    clearInterval(extentTimer)
-    clearInterval(firstTimer)
+  }
+  watch(() => playing.value && !isLive.value, (plays, _before, onEnd) => {
+    if (!plays) return
+    lastFrameMs = Date.now()
+    const timer = setInterval(() => document.hidden || playOn(), TIME_LIMITS.frameMs)
+    onEnd(() => clearInterval(timer))
   })
+  useEvery(TIME_LIMITS.extentEveryMs, () => void readExtent())
+  // A fresh console has recorded nothing yet: its first moment is wanted soon.
+  useEvery(TIME_LIMITS.firstExtentEveryMs, () => extentFromMs.value === null && void readExtent())
   void readExtent()
   return { nowMs, mode, isLive, atMs, viewMs, fromMs, recordedFromMs: extentFromMs, playing, speed, goLive, goTo, step, togglePause, readExtent }
 })

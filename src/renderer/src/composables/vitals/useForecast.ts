@@ -2,6 +2,7 @@
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown } from '../../../../core/observation'
+import type { TimeRange } from '../charts/range'
 import { useSeries } from '../charts/useSeries'
 import { useTimeRange } from '../charts/useTimeRange'
 import { useFormat } from '../format/format'
@@ -10,9 +11,10 @@ import { useTime } from '../time/time'
 import { fullAtMs } from './forecast'
 import { pointsOf } from './model'
 import { DATABASE } from './rows'
+import { dateFormat } from '../../ui/intl'
 
 const DAY_MS = 86_400_000
-const LIMITS = { backMs: 30 * DAY_MS, pointsMax: 200 } as const
+const LIMITS = { backMs: 30 * DAY_MS, pointsMax: 200, readEveryMs: 10_000 } as const
 
 export function useForecast(clusterId: string) {
   const { t, locale } = useI18n()
@@ -20,7 +22,8 @@ export function useForecast(clusterId: string) {
   const time = useTime()
   const { moment } = useClusterMoment(clusterId)
   const range = useTimeRange(LIMITS.backMs, clusterId)
-  const { series } = useSeries(clusterId, shallowRef([DATABASE.metric]), range, null, () => LIMITS.pointsMax)
+  const read = computed<TimeRange>((before) => (before && time.isLive && Math.abs(range.value.toMs - before.toMs) < LIMITS.readEveryMs ? before : range.value))
+  const { series } = useSeries(clusterId, shallowRef([DATABASE.metric]), read, null, () => LIMITS.pointsMax)
 
   /** Null if no member tells a quota. */
   const forecast = computed(() => {
@@ -37,7 +40,7 @@ export function useForecast(clusterId: string) {
     const { isFull, fullAtMs: atMs } = forecast.value
     if (atMs === null) return t(`health.forecast.${isFull ? 'full' : 'noTrend'}`)
     if (atMs - time.atMs < DAY_MS) return t('health.forecast.fullIn', { span: format.value.duration(atMs - time.atMs) })
-    return t('health.forecast.fullOn', { day: new Date(atMs).toLocaleDateString(locale.value, { dateStyle: 'medium' }) })
+    return t('health.forecast.fullOn', { day: dateFormat(locale.value, { dateStyle: 'medium' }).format(atMs) })
   })
   return { range, forecast, text }
 }

@@ -26,8 +26,9 @@ export interface Cell {
   readonly tone: ChartTone
 }
 
-/** Live charts move on with every second tick of the clock: new points come no more often. */
-const isNear = (one: TimeRange, other: TimeRange): boolean => Math.max(Math.abs(one.fromMs - other.fromMs), Math.abs(one.toMs - other.toMs)) < 1.5 * TIME_LIMITS.tickMs
+/** Live charts move on when that shows: by a point's width, and with every second tick of the clock at most. */
+const isNear = (one: TimeRange, other: TimeRange, everyMs: number): boolean =>
+  Math.max(Math.abs(one.fromMs - other.fromMs), Math.abs(one.toMs - other.toMs)) < Math.max(everyMs, (other.toMs - other.fromMs) / LIMITS.pointsMax) - TIME_LIMITS.tickMs / 2
 
 /** Sizes are round in their own unit. */
 function ceilingAbove(row: Row, highest: number): number {
@@ -35,12 +36,12 @@ function ceilingAbove(row: Row, highest: number): number {
   return niceCeiling(Math.max(1, (highest * 1.05) / unit)) * unit
 }
 
-export function useVitals(clusterId: string, rows: Readonly<Ref<readonly Row[]>>, wanted: Readonly<Ref<TimeRange>>) {
+export function useVitals(clusterId: string, rows: Readonly<Ref<readonly Row[]>>, wanted: Readonly<Ref<TimeRange>>, everyMs = (): number => 0) {
   const time = useTime()
   const { moment } = useClusterMoment(clusterId)
   const derivation = useDerivation(clusterId)
   const crosshair = provideCrosshair()
-  const range = computed<TimeRange>((before) => (before && (crosshair.value !== null || (time.isLive && isNear(before, wanted.value))) ? before : wanted.value))
+  const range = computed<TimeRange>((before) => (before && (crosshair.value !== null || (time.isLive && isNear(before, wanted.value, Math.max(2 * TIME_LIMITS.tickMs, everyMs())))) ? before : wanted.value))
   const members = computed(() => derivation.value?.topology.nodes ?? [])
   const metrics = computed(() => ['up' as const, ...rows.value.map(({ metric }) => metric)])
   const pointsMax = (): number => Math.max(LIMITS.pointsMin, Math.min(LIMITS.pointsMax, Math.floor(LIMITS.allPointsMax / metrics.value.length / members.value.length)))

@@ -1,6 +1,7 @@
 /** The times of a silence as its form edits them, and what it would quiet. Pure. */
 import type { AlertState } from '../../../../contract/health'
 import { quietUntilMs, SILENCE_LIMITS, type SilenceScope } from '../../../../contract/silences'
+import { dateFormat } from '../../ui/intl'
 
 export const HOUR_MS = 3_600_000
 const MORNING_HOUR = 8
@@ -28,5 +29,5 @@ export const stillRinging = (scope: SilenceScope, alerts: readonly AlertState[])
 export function shortTime(atMs: number, nowMs: number, locale: string): string {
   const isToday = new Date(atMs).toDateString() === new Date(nowMs).toDateString()
   const day: Intl.DateTimeFormatOptions = isToday ? {} : Math.abs(atMs - nowMs) < 6 * 24 * HOUR_MS ? { weekday: 'short' } : { month: 'short', day: 'numeric' }
-  return new Date(atMs).toLocaleString(locale, { ...day, hour: '2-digit', minute: '2-digit', hourCycle: 'h23' })
+  return dateFormat(locale, { ...day, hour: '2-digit', minute: '2-digit', hourCycle: 'h23' }).format(atMs)
 }

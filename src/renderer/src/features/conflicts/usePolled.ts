@@ -1,7 +1,7 @@
-import { shallowRef, watch } from 'vue'
+import { shallowRef } from 'vue'
 import type { Failure, Result } from '../../../../core/base'
 import { useRequest } from '../../composables/connection/useRequest'
-import { useTicking } from '../../composables/time/ticking'
+import { useEvery } from '../../ui/ticking'
 
 const ASK_EVERY_MS = 2_000
 
@@ -13,6 +13,7 @@ export function usePolled<Value>(ask: (signal: AbortSignal) => Promise<Result<Va
     const result = await run()
     if (result !== null) failure.value = result.ok ? null : result.error
   }
-  watch(useTicking(ASK_EVERY_MS), () => { if (!busy.value) void refresh() }, { immediate: true })
+  useEvery(ASK_EVERY_MS, () => { if (!busy.value) void refresh() })
+  void refresh()
   return { value, failure, refresh }
 }

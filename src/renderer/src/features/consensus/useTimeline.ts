@@ -12,6 +12,8 @@ const LIMITS = {
   pagesMax: 24,
   /** A range is fetched with so much before it, so that scrubbing back does not fetch at every step. */
   leadShare: 0.25,
+  /** Live moments that lie further apart have a hole between them, which the record fills: the page was hidden. */
+  holeMs: 2_500,
 } as const
 
 export function useTimeline(clusterId: string, range: Readonly<Ref<TimeRange>>, live: Readonly<Ref<ClusterMoment | null>>, isLive: Readonly<Ref<boolean>>) {
@@ -64,7 +66,11 @@ export function useTimeline(clusterId: string, range: Readonly<Ref<TimeRange>>, 
     for (const observation of moment.observations) builder.add(observation)
     covered.untilMs = Math.max(covered.untilMs, moment.atMs)
   }
-  watch(live, (moment) => { if (moment && isLive.value) take(moment) })
+  watch(live, (moment) => {
+    if (!moment || !isLive.value || document.hidden) return
+    if (covered && !pending.value && moment.atMs - covered.untilMs > LIMITS.holeMs) void fetchRange()
+    take(moment)
+  }, { flush: 'post' })
   watch([range, isLive], ([next, nowLive], before) => {
     const [, wasLive] = before
     const inside = covered !== null && next.fromMs >= covered.fromMs && (nowLive ? wasLive : next.toMs <= covered.untilMs)

@@ -5,6 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { CircleAlert, Dot, OctagonAlert } from 'lucide-vue-next'
 import type { RecordedEvent } from '../../../../contract/history'
 import { useFormat, useSentence } from '../../composables'
+import { dateFormat } from '../../ui/intl'
 
 const props = defineProps<{ event: RecordedEvent; name: string | null; day: boolean; current: boolean }>()
 const emit = defineEmits<{ open: [atMs: number] }>()
@@ -13,7 +14,7 @@ const { t, locale } = i18n
 const say = useSentence()
 const format = useFormat()
 const icon = computed(() => ({ info: Dot, warning: CircleAlert, critical: OctagonAlert })[props.event.severity])
-const dayText = computed(() => new Date(props.event.atMs).toLocaleDateString(locale.value, { month: 'short', day: 'numeric' }))
+const dayText = computed(() => dateFormat(locale.value, { month: 'short', day: 'numeric' }).format(props.event.atMs))
 const millis = computed(() => String(props.event.atMs % 1000).padStart(3, '0'))
 /** An alert's sentence tells the condition; whether it began or ended is told before it. */
 const what = computed(() => {

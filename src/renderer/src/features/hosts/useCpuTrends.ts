@@ -1,6 +1,7 @@
-import { onScopeDispose, shallowRef, type ShallowRef } from 'vue'
+import { shallowRef, type ShallowRef } from 'vue'
 import { HOST_ASKED_EVERY_MS, HOSTS_HISTORY } from '../../../../contract/hosts'
 import { useConsole } from '../../composables'
+import { useEvery } from '../../ui/ticking'
 
 export const TREND_MS = 5 * 60_000
 const STEP_MS = 2 * HOST_ASKED_EVERY_MS
@@ -22,7 +23,6 @@ export function useCpuTrends(): ShallowRef<ReadonlyMap<string, readonly (number 
     ]))
   }
   void load()
-  const timer = setInterval(() => void load(), STEP_MS)
-  onScopeDispose(() => clearInterval(timer))
+  useEvery(STEP_MS, () => void load())
   return trends
 }

@@ -4,6 +4,7 @@ import type { FollowerLag } from '../../../../core/observe'
 import type { Metric, SeriesPoints } from '../../../../contract/history'
 import { peaksOf, type ChartSeries } from '../../composables/charts/points'
 import type { TimeRange } from '../../composables/charts/range'
+import { numberFormat } from '../../ui/intl'
 
 export type LagUnit = 'entries' | 'bytes' | 'seconds'
 export const LAG_METRICS: Readonly<Record<LagUnit, Metric>> = { entries: 'lag-entries', bytes: 'lag-bytes', seconds: 'lag-seconds' }
@@ -56,7 +57,7 @@ export function currentOf(lag: Pick<FollowerLag, LagUnit>, unit: LagUnit): Measu
 const BYTE_STEPS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const
 
 export function lagText(value: number, unit: LagUnit, locale: string): string {
-  const number = (amount: number, digits: number): string => new Intl.NumberFormat(locale, { maximumFractionDigits: digits }).format(amount)
+  const number = (amount: number, digits: number): string => numberFormat(locale, { maximumFractionDigits: digits }).format(amount)
   if (unit === 'entries') return number(value, value < 10 && value % 1 !== 0 ? 1 : 0)
   if (unit === 'seconds') return value < 1 && value > 0 ? `${number(value * 1000, 0)} ms` : `${number(value, value < 10 ? 1 : 0)} s`
   const step = value < 1 ? 0 : Math.min(BYTE_STEPS.length - 1, Math.floor(Math.log2(value) / 10))

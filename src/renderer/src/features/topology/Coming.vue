@@ -6,6 +6,7 @@ import { isUnknown, vitalOf, type NodeObservation } from '../../../../core/obser
 import { useFormat, useSilences, useTime } from '../../composables'
 import { useForecast } from '../../composables/vitals/useForecast'
 import { Panel } from '../../ui'
+import { dateFormat } from '../../ui/intl'
 
 const props = defineProps<{ clusterId: string; observations: readonly NodeObservation[]; nameOf: (id: string) => string }>()
 const LINES_MAX = 5
@@ -27,7 +28,7 @@ const certificates = computed(() => props.observations.flatMap((said) => {
 const areCertificatesFar = computed(() => certificates.value.length > 0 && certificates.value.filter(({ atMs }) => atMs > time.atMs + AHEAD_MS_MAX).length === props.observations.length)
 const full = computed(() => (forecast.value?.fullAtMs ? [{ atMs: forecast.value.fullAtMs, text: t('incidents.coming.full', { name: props.nameOf(forecast.value.nodeId) }) }] : []))
 const lines = computed(() => soonest([...planned.value, ...full.value, ...soonest(certificates.value, 1)], LINES_MAX))
-const when = (atMs: number): string => new Date(atMs).toLocaleString(locale.value, atMs - time.atMs < DAY_MS ? { timeStyle: 'short', hourCycle: 'h23' } : { dateStyle: 'medium' })
+const when = (atMs: number): string => dateFormat(locale.value, atMs - time.atMs < DAY_MS ? { timeStyle: 'short', hourCycle: 'h23' } : { dateStyle: 'medium' }).format(atMs)
 </script>
 
 <template>

@@ -5,6 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { Maximize2, Minus, Plus } from 'lucide-vue-next'
 import { DRAWER_TARGET, useClusterMoment, useClusters, useDerivation, useDrawerContent, useFailure, useKeys, useTime } from '../../composables'
 import { drawingLinks, drawingNodes, followsOf } from '../../composables/drawing/drawing'
+import { useSteady } from '../../composables/moments/useSteady'
 import MemberDialog from '../../composables/sandbox/MemberDialog.vue'
 import { useSandbox } from '../../composables/sandbox/useSandbox'
 import { Button, ContextMenu, EmptyState, FailureNotice, IconButton, LoadingState, Segmented } from '../../ui'
@@ -36,13 +37,13 @@ const showRates = ref(false)
 const topology = computed(() => derivation.value?.topology ?? { nodes: [], links: [] })
 const names = computed(() => new Map(topology.value.nodes.map((node) => [node.id, node.name])))
 const nameOf = (id: string): string => names.value.get(id) ?? id
-const nodes = computed(() => drawingNodes(topology.value.nodes, sandbox.processes.value, t))
+const nodes = useSteady(() => drawingNodes(topology.value.nodes, sandbox.processes.value, t))
 const links = computed(() => (derivation.value ? drawingLinks(derivation.value, sandbox.faults.value, t, locale.value) : []))
 const kind = computed(() => drawingKindOf(nodes.value.length, links.value.length))
 /** Engines that measure no links leave them all unknown: then what members say of their leader is drawn in their place. */
 const measured = computed(() => links.value.some((link) => link.state !== 'unknown' || link.rttText !== null || link.rateText !== null))
 const drawnLinks = computed(() => (measured.value ? links.value : []))
-const follows = computed(() => (!measured.value && moment.value ? followsOf(moment.value.observations) : []))
+const follows = useSteady(() => (!measured.value && moment.value ? followsOf(moment.value.observations) : []))
 const pulse = useElectionPulse(derivation, computed(() => time.isLive))
 
 const selectedNode = ref<string | null>(null)

@@ -3,8 +3,8 @@
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink, useRouter } from 'vue-router'
-import { isUnknown } from '../../../../core/observation'
-import { useTime } from '../../composables'
+import { isUnknown, vitalOf } from '../../../../core/observation'
+import { useClusterMoment, useDerivation, useTime } from '../../composables'
 import TimeAxis from '../../composables/charts/TimeAxis.vue'
 import TimeChart from '../../composables/charts/TimeChart.vue'
 import { useMarks } from '../../composables/charts/useMarks'
@@ -17,13 +17,19 @@ import { useVitals, useVitalWords } from '../../composables/vitals/useVitals'
 const ROWS = [...['requests', 'flush', 'commit', 'pending', 'answer'].flatMap((id) => recentRows('p99').filter((row) => row.id === id)), DATABASE]
 /** Below two, so that even the shortest stretch has whole minutes: times with seconds would overlap. */
 const TICKS_MAX = 1.9
+/** The charts of a cluster that is well and has no requests move on this often, once they have lines. */
+const IDLE_EVERY_MS = 15_000
 
 const props = defineProps<{ clusterId: string }>()
 const { t, locale } = useI18n()
 const router = useRouter()
 const time = useTime()
 const { titleOf, textOf, reasonOf } = useVitalWords(props.clusterId)
-const { range, failure, isLoading, cellsOf, whyNone, chartsOf } = useVitals(props.clusterId, shallowRef(ROWS), useTimeRange(SPANS_MIN[1] * 60_000, props.clusterId))
+const { moment } = useClusterMoment(props.clusterId)
+const derivation = useDerivation(props.clusterId)
+const openedAtMs = time.nowMs
+const isIdle = computed(() => time.nowMs - openedAtMs > IDLE_EVERY_MS && derivation.value?.need === 'well' && moment.value?.observations.every((said) => vitalOf(said, 'requests-per-second') === 0))
+const { range, failure, isLoading, cellsOf, whyNone, chartsOf } = useVitals(props.clusterId, shallowRef(ROWS), useTimeRange(SPANS_MIN[1] * 60_000, props.clusterId), () => (isIdle.value ? IDLE_EVERY_MS : 0))
 const { marks } = useMarks(props.clusterId, range)
 const { forecast, text: forecastText } = useForecast(props.clusterId)
 
@@ -34,12 +40,13 @@ function figureOf(row: Row): { readonly figure: string | null; readonly note: st
   const whose = row.whole === 'sum' ? t('health.together') : t('health.highest', { name: cells.find(({ value }) => value === whole)?.name ?? '' })
   return { figure: textOf(row, whole), note: row === DATABASE && forecast.value ? forecastText.value : whose }
 }
-const charts = computed(() => chartsOf(({ whole }) => (whole === 'sum' ? t('health.whole') : null)))
+const charts = computed(() => chartsOf(({ whole }) => (whole === 'sum' ? t('health.whole') : null)).map((chart) => ({
+  ...chart, formatValue: (value: number) => textOf(chart.row, value), to: { name: 'health', params: { clusterId: props.clusterId }, query: { row: chart.row.id } },
+})))
 const tiles = computed(() => charts.value.map(({ row, ...chart }) => {
   const why = whyNone(row)
   return {
     ...chart, ...figureOf(row), row, ceiling: (row === DATABASE ? forecast.value?.quota : undefined) ?? chart.ceiling,
-    to: { name: 'health', params: { clusterId: props.clusterId }, query: { row: row.id } },
     reason: why === null ? t(failure.value ? 'health.noHistory' : isLoading.value ? 'page.loading' : 'health.noPoints') : reasonOf(row, why),
   }
 }))
@@ -47,7 +54,7 @@ const tiles = computed(() => charts.value.map(({ row, ...chart }) => {
 
 <template>
   <section class="vitals" :aria-label="t('health.title')">
-    <div v-for="{ row, lines, ceiling, isEmpty, figure, note, reason, to } of tiles" :key="row.id" class="tile">
+    <div v-for="{ row, lines, ceiling, isEmpty, figure, note, reason, to, formatValue } of tiles" :key="row.id" class="tile">
       <RouterLink :to="to" :title="figure === null ? reason : note">
         <span class="title">{{ titleOf(row) }}</span>
         <b v-if="figure !== null">{{ figure }}</b><span v-else>{{ t('health.unknown') }}</span>
@@ -57,7 +64,7 @@ const tiles = computed(() => charts.value.map(({ row, ...chart }) => {
       <template v-else>
         <TimeChart
           bare :label="titleOf(row)" :series="lines" :from-ms="range.fromMs" :to-ms="range.toMs" :locale="locale" :moment-ms="time.viewMs" :ceiling-at-least="ceiling" :marks="marks"
-          :cuts-peaks="row.percentile !== undefined" :format-value="(value) => textOf(row, value)" :no-value-text="t('page.noValue')" @seek="time.goTo" @click="router.push(to)"
+          :cuts-peaks="row.percentile !== undefined" :format-value="formatValue" :no-value-text="t('page.noValue')" @seek="time.goTo" @click="router.push(to)"
         />
         <TimeAxis :range="range" :ticks-max="TICKS_MAX" :locale="locale" />
       </template>

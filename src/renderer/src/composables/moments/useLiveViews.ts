@@ -1,0 +1,48 @@
+/** Each cluster as the console sees it now. News is shown with the next frame; figures wait for the next tick of the clock. */
+import { onScopeDispose, shallowReactive, watch } from 'vue'
+import type { ClusterView } from '../../../../contract/clusters'
+import { applyPatch } from '../../../../core/base'
+import type { ClusterDerivation } from '../../../../core/observe'
+import { useNow } from '../../ui/ticking'
+import { useConsole } from '../connection/console'
+import { useFrame } from './useFrame'
+
+const differ = <Item>(before: readonly Item[], after: readonly Item[], keys: readonly (keyof Item)[]): boolean =>
+  before !== after && (before.length !== after.length || after.some((item, i) => keys.some((key) => item[key] !== before[i]?.[key])))
+
+/** Whether more than figures changed. A patch leaves the parts that it does not change identical. */
+const isNews = (before: ClusterDerivation, after: ClusterDerivation): boolean =>
+  differ([before], [after], ['state', 'need', 'margin']) || differ(before.issues, after.issues, ['key']) || differ(before.topology.links, after.topology.links, ['state'])
+  || differ(before.topology.nodes, after.topology.nodes, ['id', 'role', 'fence', 'reachability', 'stale', 'voter', 'half', 'place', 'domain'])
+
+export function useLiveViews(): ReadonlyMap<string, ClusterView> {
+  const client = useConsole()
+  const shown = shallowReactive(new Map<string, ClusterView>())
+  const heard = new Map<string, ClusterView>()
+  const news = new Set<string>()
+  function show(isWanted: (clusterId: string) => boolean): void {
+    for (const [clusterId, view] of heard) if (isWanted(clusterId)) shown.set(clusterId, view)
+    news.clear()
+  }
+  const showNews = useFrame(() => show((clusterId) => news.has(clusterId)))
+  // At once, so that no view is judged by a newer clock.
+  const nowMs = useNow()
+  watch(nowMs, () => show(() => true), { flush: 'sync' })
+
+  // Only changes come. Where one was missed, all views are asked for again.
+  const open = (): (() => void) => client.open('clusters.views', {}, ({ clusterId, patch }, missed) => {
+    if (missed > 0) {
+      close()
+      return void (close = open())
+    }
+    const view = applyPatch(heard.get(clusterId), patch) as ClusterView
+    heard.set(clusterId, view)
+    const before = shown.get(clusterId)?.derivation
+    if (before && nowMs.value - before.atMs <= view.thresholds.staleAfterMs && !isNews(before, view.derivation)) return
+    news.add(clusterId)
+    showNews()
+  })
+  let close = open()
+  onScopeDispose(() => close())
+  return shown
+}
