@@ -24,7 +24,7 @@ import { namedIn, rulesFor } from './link-rules'
 import { Node, type LifeCode, type NodeActionCode } from './node'
 import { addressOf, nodeStart } from './node-start'
 import type { ClusterOptions } from './owner'
-import { NodePoll } from './poll'
+import { askRound, NodePoll } from './poll'
 import { Proofs } from './proofs'
 import { isUnreached, startMembers } from './starting'
 
@@ -126,7 +126,7 @@ export class Cluster {
 
   /** One round of the console. */
   ask(): void {
-    for (const { poll } of this.nodes.values()) poll.ask()
+    askRound([...this.nodes.values()].map(({ poll }) => poll))
   }
 
   /** All nodes at once. Where one cannot start the others stay as they are: that is for the operator to see. */

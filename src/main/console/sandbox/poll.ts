@@ -1,6 +1,7 @@
 /** Asks one node over its control channel what it says, and never waits for another node. */
 import type { FromAgent } from '../../../contract/agent'
 import { AGENT_LIMITS } from '../../../contract/agent'
+import { diff } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
 import { NO_SPACE, silentObservation } from '../../../core/observation'
 import { provenOffsetMs } from '../../../core/series'
@@ -23,7 +24,23 @@ interface Asked {
   late: boolean
 }
 
+/** A node is quiet after this time without a request or a change. A round is left out only where rounds are at most `roundMsMax` apart. */
+const QUIET = { afterMs: 10_000, roundMsMax: 750 } as const
+
+/** One round of a cluster. While all its nodes are quiet, every second round is left out: answering is most of what they cost. */
+export function askRound(polls: readonly NodePoll[]): void {
+  const isLeftOut = polls.every((poll) => poll.mayWait())
+  for (const poll of polls) {
+    poll.hasWaited = isLeftOut
+    if (!isLeftOut) poll.ask()
+  }
+}
+
 export class NodePoll {
+  /** The last round was left out. */
+  hasWaited = false
+  /** The last answer without its figures, and since when it has been the same (performance.now()). */
+  private same: { readonly gist: unknown; readonly sinceMs: number } | null = null
   private readonly options: PollOptions
   private isOn = false
   private soon: NodeJS.Timeout | null = null
@@ -77,6 +94,12 @@ export class NodePoll {
     }, waitMs || 1)
   }
 
+  mayWait(): boolean {
+    const nowMs = performance.now()
+    const isQuiet = this.same !== null && nowMs - this.same.sinceMs >= QUIET.afterMs && this.options.node.state === 'running'
+    return isQuiet && !this.hasWaited && this.asked === null && nowMs - this.lastAskedAtMs <= QUIET.roundMsMax
+  }
+
   /** One that is still being asked is not asked again. */
   ask(): void {
     const { node } = this.options
@@ -122,6 +145,8 @@ export class NodePoll {
     this.patienceMs = Math.min(Math.max(AGENT_LIMITS.observeTimeoutMs, 2 * waitedMs), SANDBOX_LIMITS.observePatienceMaxMs)
     // It was paused and lives again: how long that took is no round trip.
     if (asked.late && waitedMs > SANDBOX_LIMITS.observePatienceMaxMs) return this.ask()
+    const gist = [said.groups.map(({ role, fence, log }) => [role, fence, log]), said.links.map(({ connected }) => connected)]
+    if (said.vitals?.['requests-per-second'] !== 0 || diff(this.same?.gist, gist) !== undefined) this.same = { gist, sinceMs: performance.now() }
     const rttMs = Math.round(waitedMs * 1000) / 1000
     const about = this.about()
     // The node read its clock at some time of the wait, which includes the console's own delay.
