@@ -1,6 +1,6 @@
 /** The clusters the console knows, and what their members say now. */
 import * as v from 'valibot'
-import type { Patch } from '../core/base'
+import { diff, piecesOf, type Patch } from '../core/base'
 import type { ClusterMoment } from '../core/observation'
 import type { ClusterDerivation, Thresholds } from '../core/observe'
 import { call, stream } from './define'
@@ -35,6 +35,18 @@ export interface ClusterView {
 export interface ViewChange {
   readonly clusterId: string
   readonly patch: Patch
+  /** The view is not whole before the next change without this mark. */
+  readonly isPartial?: true
+}
+
+/** One message changes at most this many members, so that reading it holds up no frame of the window. */
+const CHANGED_MEMBERS_MAX = 100
+
+export function viewChanges(before: ClusterView | null, after: ClusterView): readonly ViewChange[] {
+  const patch = diff(before, after)
+  if (patch === undefined) return []
+  const pieces = after.moment.observations.length > CHANGED_MEMBERS_MAX ? piecesOf(patch, CHANGED_MEMBERS_MAX) : [patch]
+  return pieces.map((piece, i) => ({ clusterId: after.moment.clusterId, patch: piece, ...(i < pieces.length - 1 && { isPartial: true }) }))
 }
 
 export const clustersContract = {

@@ -55,9 +55,19 @@ export function applyPatch(before: unknown, patch: Patch): unknown {
     return items
   }
   const copy: Record<string, unknown> = isPlain(before) ? { ...before } : {}
-  for (const [key, inner] of Object.entries(patch)) {
+  for (const key of Object.keys(patch)) {
+    const inner = patch[key] ?? null
     if (inner === null) delete copy[key]
     else assign(copy, key, applyPatch(copy[key], inner))
   }
   return copy
+}
+
+/** Splits a patch into patches that, applied in turn, do the same. None changes more than `keysMax` items of one list. */
+export function piecesOf(patch: Patch, keysMax: number): readonly Patch[] {
+  if (isReplacement(patch)) return [patch]
+  const entries = Object.entries(patch)
+  if (entries.length > keysMax) return Array.from({ length: Math.ceil(entries.length / keysMax) }, (_, i) => Object.fromEntries(entries.slice(i * keysMax, (i + 1) * keysMax)))
+  const split = entries.map(([key, inner]) => ({ key, pieces: inner === null ? [] : piecesOf(inner, keysMax) }))
+  return [Object.fromEntries(split.map(({ key, pieces }) => [key, pieces[0] ?? null])), ...split.flatMap(({ key, pieces }) => pieces.slice(1).map((piece) => ({ [key]: piece })))]
 }

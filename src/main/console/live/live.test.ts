@@ -60,6 +60,21 @@ describe('live', () => {
     expect(changes).toHaveLength(2)
   })
 
+  it('tells a round of many members in pieces, which together give the view', () => {
+    const answer = (term: bigint): void => {
+      for (let i = 1; i <= 250; i++) live.observed(says(`n${i}`, 'n1', term))
+      vi.advanceTimersByTime(100)
+    }
+    answer(1n)
+    const changes: ViewChange[] = []
+    live.watch((change) => changes.push(change))
+    answer(2n)
+    expect(changes.length).toBeGreaterThan(4)
+    expect(changes.flatMap(({ isPartial }, i) => (isPartial ? [] : [i]))).toEqual([0, changes.length - 1])
+    const { moment, derivation } = settled.at(-1) ?? {}
+    expect(changes.reduce<unknown>((view, { patch }) => applyPatch(view, patch), undefined)).toEqual({ moment, derivation, thresholds: DEFAULT_THRESHOLDS })
+  })
+
   it('lets what nobody renews grow stale with time alone', () => {
     round('n1', 1n)
     vi.advanceTimersByTime(10_000)

@@ -1,6 +1,5 @@
 import { AGENT_LIMITS } from '../../../contract/agent'
-import type { ClusterView, ViewChange } from '../../../contract/clusters'
-import { diff } from '../../../core/base'
+import { viewChanges, type ClusterView, type ViewChange } from '../../../contract/clusters'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
 import {
   applyChange, derive, eventsBetween, NOTHING_EARLIER, remember, withPlannedChange,
@@ -10,7 +9,7 @@ import {
 /** Observations that arrive within this time are told as one moment. */
 const GATHER_MS = 40
 /** A view is derived again without a new answer only at this age. At the usual poll interval the next answers come sooner. */
-const RENEW_AFTER_MS = 600
+const RENEW_AFTER_MS = 1_050
 
 export interface Settled {
   readonly moment: ClusterMoment
@@ -111,8 +110,8 @@ export function createLive(options: LiveOptions) {
   const tell = (entry: Entry): void => {
     const before = entry.view
     const settled = settle(entry, options)
-    const patch = diff(before, entry.view)
-    if (patch !== undefined) for (const listener of [...listeners]) listener({ clusterId: settled.moment.clusterId, patch })
+    const changes = listeners.size > 0 && entry.view !== null ? viewChanges(before, entry.view) : []
+    for (const listener of [...listeners]) for (const change of changes) listener(change)
     options.onSettled(settled)
   }
   const soon = (entry: Entry): void => {

@@ -11,6 +11,7 @@ const fakeScene = import.meta.env.DEV || import.meta.env.MODE === 'gallery' ? ne
 /** Connects to whatever console stands behind this page. */
 export async function connectConsole(): Promise<ConsoleClient> {
   if ((import.meta.env.DEV || import.meta.env.MODE === 'gallery') && fakeScene !== null) {
+    if (new URLSearchParams(location.search).has('worker')) return createConsoleClient((await import('./fake/in-worker')).workerConnector(fakeScene))
     const [{ createFakeConsole }, { sceneOf }] = await Promise.all([import('./fake/serve'), import('./fake/scenes')])
     const fake = createFakeConsole(sceneOf(fakeScene))
     Object.assign(window, { quorateFake: fake })

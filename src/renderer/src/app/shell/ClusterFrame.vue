@@ -4,7 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../../../../core/protocols'
-import { useClusterMoment, useClusters, useDerivation, useIncidents, useRanking, useTime } from '../../composables'
+import { useClusterMoment, useClusters, useDerivation, useIncidents, useRanking, useSight, useTime } from '../../composables'
 import NeedMark from '../../composables/ranking/NeedMark.vue'
 import StateSentence from '../../composables/ranking/StateSentence.vue'
 import { Badge, Button, EmptyState, StaleBadge } from '../../ui'
@@ -21,6 +21,7 @@ const clusters = useClusters()
 const incidents = useIncidents()
 const time = useTime()
 const ranking = useRanking()
+useSight(() => props.clusterId, 'page')
 const cluster = computed(() => clusters.byId(props.clusterId))
 const protocol = computed(() => PROTOCOL_NAMES.find((name) => PROTOCOLS[name].title === cluster.value?.engine))
 const status = computed(() => ranking.statusOf(props.clusterId))

@@ -2,7 +2,7 @@
 /** One cluster in the rail. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useIncidents, useRanking, useSentence } from '../../composables'
+import { useIncidents, useRanking, useSentence, useSight } from '../../composables'
 import type { Ranked } from '../../composables/ranking/model'
 import NeedMark from '../../composables/ranking/NeedMark.vue'
 import { Tooltip } from '../../ui'
@@ -13,6 +13,7 @@ const tell = useSentence()
 const ranking = useRanking()
 const incidents = useIncidents()
 const cluster = computed(() => props.ranked.cluster)
+useSight(() => cluster.value.id, 'row')
 const status = computed(() => ranking.statusOf(cluster.value.id))
 const state = computed(() => status.value?.state ?? 'unknown')
 const sentence = computed(() => (status.value ? tell(status.value.sentence) : t('shell.header.waiting')))

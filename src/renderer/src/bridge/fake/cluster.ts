@@ -24,14 +24,33 @@ export interface FakeCluster {
   readonly operationsPerSecond: number
   /** The member that is always behind, if any. */
   readonly slow?: string
+  readonly oldEvents: number
   readonly outages: Outage[]
 }
 
 const ELECTION_MS = 1_500
 const ENTRY_BYTES = 296
 const SLOW_ENTRIES = 1_400
+/** A larger cluster stands in racks, and each of its members measures only the links to its neighbours. */
+const MESH = { nodesMax: 60, rackNodes: 125 } as const
 
-export const idsOf = ({ nodes }: Pick<FakeCluster, 'nodes'>): readonly string[] => Array.from({ length: nodes }, (_, i) => `n${i + 1}`)
+/** Returns a function that computes a value of a cluster again only when its `version` differs. */
+export function perVersion<Value>(): (cluster: FakeCluster, version: string, make: () => Value) => Value {
+  const made = new WeakMap<FakeCluster, { readonly version: string; readonly value: Value }>()
+  return (cluster, version, make) => {
+    const known = made.get(cluster)
+    const value = known?.version === version ? known.value : make()
+    made.set(cluster, { version, value })
+    return value
+  }
+}
+
+const keptIds = perVersion<readonly string[]>()
+/** All answers share one list of members, as they do in the real console. */
+const keptMembers = perVersion<GroupObservation['members']>()
+export const idsOf = (cluster: FakeCluster): readonly string[] => keptIds(cluster, '', () => Array.from({ length: cluster.nodes }, (_, i) => `n${i + 1}`))
+const peersOf = (cluster: FakeCluster, at: number): readonly string[] =>
+  (cluster.nodes <= MESH.nodesMax ? idsOf(cluster).toSpliced(at, 1) : [1, cluster.nodes - 1, cluster.nodes >> 1].map((by) => `n${((at + by) % cluster.nodes) + 1}`))
 export const outageOf = ({ outages }: FakeCluster, nodeId: string, atMs: number): Outage | undefined =>
   outages.find((each) => each.nodeId === nodeId && each.fromMs <= atMs && atMs < each.toMs)
 
@@ -89,7 +108,7 @@ function groupOf(cluster: FakeCluster, nodeId: string, { leader, term, entries }
   return {
     groupId: 'main', leaderId: leader, role: roles[role] ?? role, ...(mayLie ? { rule: 'byzantine' } : {}),
     fence: { kind, value: BigInt(term), ...(kind === 'ballot' ? { label: `${term}.${leader ?? nodeId}` } : {}) },
-    members: idsOf(cluster).map((id, at) => ({ id, name: id, address: `127.0.0.1:${4700 + at}`, voter: true })),
+    members: keptMembers(cluster, '', () => idsOf(cluster).map((id, at) => ({ id, name: id, address: `127.0.0.1:${4700 + at}`, voter: true }))),
     log: { firstAvailable: position(Math.max(1, lastOf(nodeId) - 20_000)), last, persisted: last, committed: last, applied: last },
     peers: !leads || !cluster.isManaged ? [] : idsOf(cluster).filter((id) => id !== nodeId).map((id) => {
       const silentForMs = atMs - (outageOf(cluster, id, atMs)?.fromMs ?? atMs)
@@ -109,7 +128,7 @@ function observe(cluster: FakeCluster, nodeId: string, at: number, reign: Reign,
   const outage = outageOf(cluster, nodeId, atMs)
   if (outage?.kind === 'paused') return silentObservation(about, 'timeout', 'No answer within 1,000 ms.')
   if (outage) return silentObservation(about, isManaged ? 'stopped' : 'refused', `connect ECONNREFUSED ${endpoint}`)
-  const links = !isManaged ? [] : idsOf(cluster).filter((id) => id !== nodeId).map((peerId, salt): LinkObservation => {
+  const links = !isManaged ? [] : peersOf(cluster, at).map((peerId, salt): LinkObservation => {
     const connected = !outageOf(cluster, peerId, atMs)
     const carries = connected && (nodeId === reign.leader || peerId === reign.leader)
     const perSecond = carries ? cluster.operationsPerSecond * (0.9 + wobble(atMs, salt) * 0.2) : 0
@@ -125,11 +144,15 @@ function observe(cluster: FakeCluster, nodeId: string, at: number, reign: Reign,
   }
 }
 
-export function momentOf(cluster: FakeCluster, atMs: number): ClusterMoment {
-  const ids = idsOf(cluster)
+export function observationsOf(cluster: FakeCluster, nodeIds: readonly string[] | null, atMs: number): readonly NodeObservation[] {
   const reign = reignAt(cluster, atMs)
+  return idsOf(cluster).flatMap((id, at) => (nodeIds?.includes(id) === false ? [] : [observe(cluster, id, at, reign, atMs)]))
+}
+
+export function momentOf(cluster: FakeCluster, atMs: number): ClusterMoment {
+  const rackOf = (at: number) => cluster.nodes > MESH.nodesMax && { domain: `rack ${Math.floor(at / MESH.rackNodes) + 1}` }
   return {
-    clusterId: cluster.id, atMs, expected: ids.map((id, at) => ({ id, name: id, endpoint: `127.0.0.1:${4700 + at}`, voter: true })),
-    observations: ids.map((id, at) => observe(cluster, id, at, reign, atMs)),
+    clusterId: cluster.id, atMs, expected: idsOf(cluster).map((id, at) => ({ id, name: id, endpoint: `127.0.0.1:${4700 + at}`, voter: true, ...rackOf(at) })),
+    observations: observationsOf(cluster, null, atMs),
   }
 }

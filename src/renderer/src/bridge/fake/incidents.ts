@@ -1,11 +1,17 @@
 /** The incidents of a fake cluster: one for each member that was killed or paused. */
 import { INCIDENT_PART_KINDS, type Incident, type IncidentPart } from '../../../../contract/incidents'
-import type { FakeCluster } from './cluster'
+import { perVersion, type FakeCluster } from './cluster'
 import { alertsAt, eventsOf } from './past'
 
 const KINDS: Readonly<Record<string, IncidentPart['kind']>> = { 'node-down': 'member', 'node-up': 'member', 'leader-elected': 'election', 'link-down': 'link', 'link-up': 'link' }
 
-export function incidentsOf(cluster: FakeCluster, nowMs: number): readonly Incident[] {
+const RENEW_EVERY_MS = 4_000
+const kept = perVersion<readonly Incident[]>()
+
+export const incidentsOf = (cluster: FakeCluster, nowMs: number): readonly Incident[] =>
+  kept(cluster, JSON.stringify([cluster.outages, Math.floor(nowMs / RENEW_EVERY_MS)]), () => incidentsAt(cluster, nowMs))
+
+function incidentsAt(cluster: FakeCluster, nowMs: number): readonly Incident[] {
   return cluster.outages.filter(({ kind }) => kind !== 'stopped').map(({ nodeId, kind: cause, fromMs, toMs }): Incident => {
     const events = eventsOf(cluster, Math.min(toMs, nowMs)).flatMap(({ atMs, kind, sentence }) => (KINDS[kind] && atMs >= fromMs ? [{ atMs, kind: KINDS[kind], sentence }] : []))
     const alerts = alertsAt(cluster, Math.min(toMs - 1, nowMs)).flatMap(({ id, firedAtMs, sentence }) => (firedAtMs === null ? [] : [{ atMs: firedAtMs, kind: 'alert' as const, sentence, alertId: id }]))

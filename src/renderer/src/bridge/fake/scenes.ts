@@ -1,7 +1,7 @@
-/** What stands in the fake console at the start: `?fake` or `?fake=fleet`, `?fake=one`, `?fake=empty`, `?fake=thirty`, `?fake=hundreds`. */
+/** What stands in the fake console at the start: `?fake` or `?fake=fleet`, `?fake=one`, `?fake=empty`, `?fake=thirty`, and so on. */
 import type { Outage } from './cluster'
 
-export type SceneName = 'fleet' | 'one' | 'empty' | 'thirty' | 'hundreds'
+export type SceneName = 'fleet' | 'one' | 'empty' | 'thirty' | 'hundred' | 'hundreds' | 'thousand' | 'chronicle'
 
 export interface PlannedCluster {
   readonly id: string
@@ -12,6 +12,8 @@ export interface PlannedCluster {
   readonly operationsPerSecond: number
   readonly critical?: boolean
   readonly slow?: string
+  /** How many events it has from before its story. */
+  readonly oldEvents?: number
   /** Who went and came back, in minutes before now; without `to`: is still away. */
   readonly story?: readonly { readonly nodeId: string; readonly kind: Outage['kind']; readonly from: number; readonly to?: number }[]
 }
@@ -28,6 +30,9 @@ export const SCENES: Readonly<Record<SceneName, { readonly clusters: readonly Pl
   empty: { clusters: [], pastMinutes: 0 },
   thirty: { clusters: many(30), pastMinutes: 400 },
   hundreds: { clusters: many(300), pastMinutes: 400 },
+  hundred: { clusters: many(100).map((each) => ({ ...each, nodes: 5, operationsPerSecond: each.operationsPerSecond / 4 })), pastMinutes: 1_500 },
+  thousand: { clusters: [{ id: 'large', name: 'Large cluster', nodes: 1_000, operationsPerSecond: 900, story: [{ nodeId: 'n417', kind: 'paused', from: 3 }] }], pastMinutes: 20 },
+  chronicle: { clusters: [{ id: 'local', name: 'Local cluster', nodes: 3, operationsPerSecond: 120, oldEvents: 100_000, story: [{ nodeId: 'n1', kind: 'killed', from: 8, to: 7 }] }], pastMinutes: 20 },
   one: { clusters: [{ id: 'local', name: 'Local cluster', nodes: 3, operationsPerSecond: 120 }], pastMinutes: 4 },
   fleet: {
     pastMinutes: 20,

@@ -1,7 +1,7 @@
 /** The fake console: the real serving end, with handlers that answer from scenes. What it has no answer for it refuses. */
 import { fail, ok, toJson, toPublicJson, type Result } from '../../../../core/base'
 import { SANDBOX_TIMING } from '../../../../contract/agent'
-import type { ClusterInfo } from '../../../../contract/clusters'
+import { viewChanges, type ClusterInfo, type ClusterView } from '../../../../contract/clusters'
 import { consoleContract, type ConsoleContract } from '../../../../contract/console'
 import type { AlertState } from '../../../../contract/health'
 import { LOAD_DEFAULTS } from '../../../../contract/load'
@@ -16,10 +16,10 @@ import { serveChannel } from '../../../../wire/serve'
 import { idsOf, momentOf, outageOf, type FakeCluster } from './cluster'
 import { hostsOf, WAYS } from './hosts'
 import { incidentsOf } from './incidents'
-import { alertsAt, eventsOf, fits, seriesOf, viewOf } from './past'
+import { alertsAt, eventsOf, fits, oldEventsOf, seriesOf, viewOf } from './past'
 import { SCENES, type PlannedCluster, type SceneName } from './scenes'
 
-const TICK_MS = 500
+export const TICK_MS = 500
 const MINUTE_MS = 60_000
 const DIRECTORY = '/home/user/.local/share/quorate'
 
@@ -36,11 +36,11 @@ class World {
   readonly said = new Map<string, Partial<AlertState>>()
   readonly listeners = new Set<() => void>()
 
-  add({ id, name, engine, nodes, operationsPerSecond, critical = false, slow, story = [] }: PlannedCluster, bornMs: number, protocol: FakeCluster['protocol'] = 'raft'): ClusterInfo {
+  add({ id, name, engine, nodes, operationsPerSecond, critical = false, slow, oldEvents = 0, story = [] }: PlannedCluster, bornMs: number, protocol: FakeCluster['protocol'] = 'raft'): ClusterInfo {
     const nowMs = Date.now()
     const outages = story.map(({ nodeId, kind: how, from, to }) => ({ nodeId, kind: how, fromMs: nowMs - from * MINUTE_MS, toMs: to === undefined ? Infinity : nowMs - to * MINUTE_MS }))
     const info: ClusterInfo = { id, name, kind: engine?.split(' ')[0] ?? 'sandbox', isManaged: engine === undefined, engine: engine ?? PROTOCOLS[protocol].title, critical, group: null, createdAtMs: bornMs, paused: false }
-    this.members.push({ info, cluster: { id, isManaged: info.isManaged, protocol, nodes, bornMs, operationsPerSecond, outages, ...(slow === undefined ? {} : { slow }) } })
+    this.members.push({ info, cluster: { id, isManaged: info.isManaged, protocol, nodes, bornMs, operationsPerSecond, oldEvents, outages, ...(slow === undefined ? {} : { slow }) } })
     return info
   }
 
@@ -119,8 +119,14 @@ function clusterHandlers(world: World): Some {
     'clusters.mark': ({ clusterId, critical }) => world.on(clusterId, (member) => ((member.info = { ...member.info, critical }), null)),
     'clusters.view': ({ clusterId }) => world.on(clusterId, ({ cluster }) => viewOf(cluster, Date.now())),
     'clusters.watch': (_input, sink) => world.watch(sink, infos),
-    'clusters.views': (_input, sink) =>
-      world.follow(() => world.members.forEach(({ cluster }) => sink.push({ clusterId: cluster.id, patch: [viewOf(cluster, Date.now())] }))),
+    'clusters.views': (_input, sink) => {
+      const told = new Map<string, ClusterView>()
+      return world.follow(() => world.members.forEach(({ cluster }) => {
+        const view = viewOf(cluster, Date.now())
+        for (const change of viewChanges(told.get(cluster.id) ?? null, view)) sink.push(change)
+        told.set(cluster.id, view)
+      }))
+    },
     'sandbox.create': ({ name, nodes, protocol = 'raft' }) =>
       ok(world.add({ id: `c${Date.now().toString(36)}`, name, nodes, operationsPerSecond: 120 }, Date.now(), protocol)),
     'sandbox.start': ({ clusterId }) => run(clusterId, false),
@@ -158,9 +164,10 @@ function pastHandlers(world: World): Some {
       return { base: momentOf(cluster, fromMs), changes: times.flatMap((atMs) => momentOf(cluster, atMs).observations), completeUntilMs: toMs }
     }),
     'history.events': ({ filter, beforeId, limit }) => {
-      const found = events(filter)
-      const from = beforeId === null ? 0 : found.findIndex(({ id }) => id === beforeId) + 1
-      return ok({ events: found.slice(from, from + limit), more: found.length > from + limit })
+      const told = events(filter)
+      const from = beforeId === null ? 0 : told.findIndex(({ id }) => id === beforeId) + 1 || told.length
+      const found = [...told.slice(from), ...world.members.flatMap(({ cluster }) => oldEventsOf(cluster, beforeId, limit + 1)).filter((event) => fits(event, filter))]
+      return ok({ events: found.slice(0, limit), more: found.length > limit })
     },
     'history.exportEvents': ({ filter }) => ok({ text: events(filter).map((event) => toPublicJson(event)).join('\n'), rows: events(filter).length, truncated: false }),
     'history.tail': ({ filter }, sink) => {
@@ -198,7 +205,8 @@ function incidentHandlers(world: World): Some {
     'incidents.notifications': () => ok(() => undefined),
     'incidents.watch': (_input, sink) => {
       const openedMs = Date.now()
-      return world.follow(() => all().filter(({ untilMs }) => (untilMs ?? Infinity) >= openedMs).forEach((incident) => sink.push(incident)))
+      const each = { ...sink, push: (incidents: ReturnType<typeof all>) => incidents.forEach((incident) => sink.push(incident)) }
+      return world.watch(each, () => all().filter(({ untilMs }) => (untilMs ?? Infinity) >= openedMs))
     },
   }
 }
@@ -219,6 +227,7 @@ function systemHandlers(world: World): Some {
 
 export interface FakeConsole {
   readonly connector: Connector
+  serve(channel: Channel): void
   /** Tells the window how things are now; done by itself where `runs` was asked for. */
   tick(): void
   /** Ends every connection, as if the service had died. `gone` refuses new ones until it is set back. */
@@ -241,9 +250,12 @@ export function createFakeConsole(scene: SceneName, runs = true): FakeConsole {
     connector: async () => {
       if (fake.gone) return fail('disconnected', 'The console service is not running.')
       const [near, far] = channelPair()
-      channels.add(far)
-      serveChannel(far, consoleContract, handlers, { log: console })
+      fake.serve(far)
       return ok(near)
+    },
+    serve: (channel) => {
+      channels.add(channel)
+      serveChannel(channel, consoleContract, handlers, { log: console })
     },
     tick: () => world.tell(),
     drop: () => {

@@ -1,5 +1,5 @@
 /** Recorded points of some metrics over a stretch of time, read again as time goes on. */
-import { onScopeDispose, shallowRef, watch, type Ref } from 'vue'
+import { onScopeDispose, shallowRef, toValue, watch, type MaybeRefOrGetter, type Ref } from 'vue'
 import type { Failure } from '../../../../core/base'
 import type { Metric, SeriesPoints } from '../../../../contract/history'
 import { useConsole } from '../connection/console'
@@ -16,7 +16,7 @@ const LIMITS = {
 } as const
 
 /** `nodeIds` null: of all members. */
-export function useSeries(clusterId: string, metrics: Readonly<Ref<readonly Metric[]>>, range: Readonly<Ref<TimeRange>>, nodeIds: string[] | null = null, pointsMax = (): number => LIMITS.pointsMax) {
+export function useSeries(clusterId: string, metrics: Readonly<Ref<readonly Metric[]>>, range: Readonly<Ref<TimeRange>>, nodeIds: MaybeRefOrGetter<string[] | null> = null, pointsMax = (): number => LIMITS.pointsMax) {
   const client = useConsole()
   const series = shallowRef<readonly SeriesPoints[] | null>(null)
   const failure = shallowRef<Failure | null>(null)
@@ -31,7 +31,7 @@ export function useSeries(clusterId: string, metrics: Readonly<Ref<readonly Metr
     read = { metrics: wanted, spanMs: toMs - fromMs, toMs }
     const result = await client.call(
       'history.series',
-      { clusterId, metrics: [...wanted], nodeIds, fromMs: Math.max(0, Math.round(fromMs)), toMs: Math.round(toMs), pointsMax: pointsMax() },
+      { clusterId, metrics: [...wanted], nodeIds: toValue(nodeIds), fromMs: Math.max(0, Math.round(fromMs)), toMs: Math.round(toMs), pointsMax: pointsMax() },
       { signal: mine.signal },
     )
     if (run !== mine) return
@@ -45,7 +45,7 @@ export function useSeries(clusterId: string, metrics: Readonly<Ref<readonly Metr
     const moved = Math.abs(toMs - (read?.toMs ?? 0))
     if (!fresh || moved >= Math.max(LIMITS.readEveryMsMin, spanMs * LIMITS.readEveryShare)) void fetchNow()
   })
-  void fetchNow()
+  watch(() => toValue(nodeIds)?.join(), () => void fetchNow(), { immediate: true })
   onScopeDispose(() => run?.abort())
   return { series, failure }
 }

@@ -1,23 +1,26 @@
 <script setup lang="ts">
 /** The drawing of a cluster, for a page that has room for it. */
 import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import { Panel } from '../../ui'
+import ClusterCanvas from '../../ui/drawing/ClusterCanvas.vue'
 import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
-import { useClusterMoment, useDerivation } from '../moments/moments'
-import { drawingLinks, drawingNodes, followsOf } from './drawing'
+import { useClusterMoment, useSight } from '../moments/moments'
+import { followsOf } from './drawing'
+import { useDrawing } from './useDrawing'
 
 const props = defineProps<{ cluster: ClusterInfo; heading?: string }>()
 defineEmits<{ open: [] }>()
-const { t, locale } = useI18n()
-const derivation = useDerivation(() => props.cluster.id)
-const nodes = computed(() => drawingNodes(derivation.value?.topology.nodes ?? [], new Map(), t))
-const links = computed(() => (derivation.value ? drawingLinks(derivation.value, [], t, locale.value).filter(({ state }) => state !== 'unknown') : []))
+useSight(() => props.cluster.id, 'page')
+const { kind, nodes, wires, links: all } = useDrawing(() => props.cluster.id)
+const links = computed(() => all.value.filter(({ state }) => state !== 'unknown'))
 const { moment } = useClusterMoment(() => props.cluster.id)
 const follows = computed(() => (links.value.length === 0 ? followsOf(moment.value?.observations ?? []) : []))
 </script>
 
 <template>
-  <Panel :heading="heading ?? cluster.name" flush><ClusterDrawing :label="cluster.name" :nodes="nodes" :links="links" :follows="follows" @select="$emit('open')" /></Panel>
+  <Panel :heading="heading ?? cluster.name" flush>
+    <ClusterDrawing v-if="kind === 'svg'" :label="cluster.name" :nodes="nodes" :links="links" :follows="follows" @select="$emit('open')" />
+    <ClusterCanvas v-else :label="cluster.name" :nodes="nodes" :links="wires" @select="$emit('open')" />
+  </Panel>
 </template>

@@ -19,7 +19,11 @@ export function followsOf(observations: readonly NodeObservation[]): readonly { 
 /** What the sandbox knows of its processes, by member; empty elsewhere. */
 export type ProcessStates = ReadonlyMap<string, NodeProcessState>
 
-export function glyphOf(node: TopologyNode, processes: ProcessStates): Glyph {
+/** What is drawn of a member. */
+export const DRAWN = ['id', 'name', 'role', 'fence', 'reachability', 'stale', 'voter', 'half', 'place', 'fedBy', 'domain', 'isDeposed', 'isRefilling'] as const
+type Drawn = Pick<TopologyNode, (typeof DRAWN)[number]>
+
+export function glyphOf(node: Drawn, processes: ProcessStates): Glyph {
   if (processes.get(node.id) === 'paused') return 'paused'
   if (node.reachability === 'unknown') return 'unknown'
   if (node.reachability === 'stopped') return 'stopped'
@@ -29,13 +33,16 @@ export function glyphOf(node: TopologyNode, processes: ProcessStates): Glyph {
 }
 
 /** The word for what is drawn: more than one state is drawn as down. */
-export function roleKeyOf(node: TopologyNode, glyph: Glyph): Glyph | Place | 'damaged' | 'refilling' {
+export function roleKeyOf(node: Drawn, glyph: Glyph): Glyph | Place | 'damaged' | 'refilling' {
   if (glyph === 'down' && node.reachability === 'damaged') return 'damaged'
   if (node.place !== undefined && glyph === node.role) return node.place
   return glyph === 'learner' && node.isRefilling ? 'refilling' : glyph
 }
 
-export function drawingNodes(nodes: readonly TopologyNode[], processes: ProcessStates, say: Say): readonly DrawingNode[] {
+export function drawingNodes(nodes: readonly Drawn[], processes: ProcessStates, translate: Say): readonly DrawingNode[] {
+  // A thousand members share a handful of words.
+  const words: Record<string, string> = {}
+  const say = (key: string): string => (words[key] ??= translate(key))
   return nodes.map((node) => {
     const glyph = glyphOf(node, processes)
     const roleText = say(`drawing.roles.${glyph === 'down' && processes.get(node.id) === 'killed' ? 'killed' : roleKeyOf(node, glyph)}`)

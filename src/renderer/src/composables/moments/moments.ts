@@ -3,20 +3,16 @@
  * that show the cluster.
  */
 import { defineStore } from 'pinia'
-import { computed, toValue, type ComputedRef, type MaybeRefOrGetter } from 'vue'
+import { computed, toValue, watch, type ComputedRef, type MaybeRefOrGetter } from 'vue'
 import type { ClusterView } from '../../../../contract/clusters'
 import type { ClusterMoment } from '../../../../core/observation'
 import { asOf, DEFAULT_THRESHOLDS, derive, type ClusterDerivation } from '../../../../core/observe'
 import { useTime } from '../time/time'
-import { momentAt, type MomentView } from './recording'
+import { holding, momentAt, type MomentView } from './recording'
 import { useLiveViews } from './useLiveViews'
-import { useRecordings } from './useRecordings'
+import { useRecordings, type Sight } from './useRecordings'
 
 export type ViewStatus = 'loading' | 'ready' | 'unavailable'
-interface View {
-  readonly status: ViewStatus
-  readonly view: ClusterView | MomentView | null
-}
 
 /** One of each per cluster, made when it is first asked for. */
 function perCluster<Value>(make: (clusterId: string) => ComputedRef<Value>): (clusterId: string) => ComputedRef<Value> {
@@ -31,39 +27,46 @@ function perCluster<Value>(make: (clusterId: string) => ComputedRef<Value>): (cl
 export const useMoments = defineStore('moments', () => {
   const time = useTime()
   const live = useLiveViews()
-  const recordings = useRecordings()
-  /** While a stretch is being fetched the last moment shown stays. */
-  const shown = new Map<string, MomentView>()
+  const recordings = useRecordings((clusterId) => live.get(clusterId)?.moment.observations.length ?? 1)
 
-  const viewOf = perCluster((clusterId) => computed<View>(() => {
-    if (time.isLive) {
-      const now = live.get(clusterId)
-      return { status: now ? 'ready' : 'loading', view: now ?? null }
-    }
-    const recording = recordings.at(clusterId, time.atMs)
-    if (!recording) return { status: recordings.failures.has(clusterId) ? 'unavailable' : 'loading', view: shown.get(clusterId) ?? null }
-    const past = momentAt(recording, time.atMs)
-    shown.set(clusterId, past)
-    return { status: 'ready', view: past }
+  const statusOf = perCluster((clusterId) => computed<ViewStatus>(() => {
+    if (time.isLive) return live.has(clusterId) ? 'ready' : 'loading'
+    return holding(recordings.of(clusterId), time.atMs) ? 'ready' : recordings.failures.has(clusterId) ? 'unavailable' : 'loading'
   }))
+  const viewOf = perCluster((clusterId) => {
+    // Until the moment is fetched, the nearest moment of the last fetch stands in.
+    const recording = computed(() => holding(recordings.of(clusterId), time.atMs) ?? recordings.of(clusterId).at(-1))
+    const atMs = computed(() => Math.max(recording.value?.fromMs ?? 0, Math.min(recording.value?.untilMs ?? 0, time.atMs)))
+    return computed<ClusterView | MomentView | null>(() => (time.isLive ? live.get(clusterId) : recording.value && momentAt(recording.value, atMs.value)) ?? null)
+  })
+  const thresholdsOf = perCluster((clusterId) => computed(() => live.get(clusterId)?.thresholds ?? DEFAULT_THRESHOLDS))
   const derivationOf = perCluster((clusterId) => computed<ClusterDerivation | null>(() => {
-    const now = viewOf(clusterId).value.view
+    const now = viewOf(clusterId).value
     if (!now) return null
     if ('derivation' in now) return asOf(now.derivation, time.nowMs, now.thresholds)
     // One function derives in the console and here, so that scrubbing waits for no answer. The limits are those of the console.
-    return derive(now.moment, now.moment.atMs, live.get(clusterId)?.thresholds ?? DEFAULT_THRESHOLDS, now.earlier)
+    return derive(now.moment, now.moment.atMs, thresholdsOf(clusterId).value, now.earlier)
   }))
   const liveMoment = (clusterId: string): ClusterMoment | null => live.get(clusterId)?.moment ?? null
-  return { viewOf, derivationOf, liveMoment, failures: recordings.failures }
+  return { statusOf, viewOf, derivationOf, liveMoment, sights: recordings.sights, failures: recordings.failures }
 })
+
+/** Has the past of a cluster fetched for as long as the component lives. */
+export function useSight(clusterId: MaybeRefOrGetter<string>, as: Sight['as']): void {
+  const { sights } = useMoments()
+  watch(() => toValue(clusterId), (id, _before, onEnd) => {
+    const sight = { clusterId: id, as }
+    sights.add(sight)
+    onEnd(() => sights.delete(sight))
+  }, { immediate: true })
+}
 
 /** The cluster at the moment of the time bar. While a past stretch loads the last moment shown stays, with status `loading`. */
 export function useClusterMoment(clusterId: MaybeRefOrGetter<string>) {
   const moments = useMoments()
-  const view = computed(() => moments.viewOf(toValue(clusterId)).value)
   return {
-    moment: computed(() => view.value.view?.moment ?? null),
-    status: computed(() => view.value.status),
+    moment: computed(() => moments.viewOf(toValue(clusterId)).value?.moment ?? null),
+    status: computed(() => moments.statusOf(toValue(clusterId)).value),
     failure: computed(() => moments.failures.get(toValue(clusterId)) ?? null),
   }
 }

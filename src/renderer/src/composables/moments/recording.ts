@@ -17,6 +17,8 @@ export interface Recording {
   readonly untilMs: number
   readonly changes: readonly NodeObservation[]
   readonly checkpoints: readonly Checkpoint[]
+  /** Fetched for a page: it knows what came before the moment that was asked for. */
+  readonly isOfStretch?: boolean
 }
 export interface MomentView {
   readonly moment: ClusterMoment
@@ -44,6 +46,12 @@ export function createRecording(
     moment = applyChange(moment, change)
   })
   return { fromMs, untilMs, changes, checkpoints }
+}
+
+/** The recording that knows most of this moment. */
+export function holding(recordings: readonly Recording[], atMs: number): Recording | undefined {
+  const found = recordings.filter(({ fromMs, untilMs }) => fromMs <= atMs && atMs <= untilMs)
+  return found.find(({ isOfStretch }) => isOfStretch) ?? found[0]
 }
 
 /** The cluster as it was at `atMs`, which lies within the recording. */

@@ -6,9 +6,7 @@ import type { ClusterDerivation } from '../../../../core/observe'
 import { useNow } from '../../ui/ticking'
 import { useConsole } from '../connection/console'
 import { useFrame } from './useFrame'
-
-const differ = <Item>(before: readonly Item[], after: readonly Item[], keys: readonly (keyof Item)[]): boolean =>
-  before !== after && (before.length !== after.length || after.some((item, i) => keys.some((key) => item[key] !== before[i]?.[key])))
+import { differ } from './useSteady'
 
 /** Whether more than figures changed. A patch leaves the parts that it does not change identical. */
 const isNews = (before: ClusterDerivation, after: ClusterDerivation): boolean =>
@@ -19,6 +17,7 @@ export function useLiveViews(): ReadonlyMap<string, ClusterView> {
   const client = useConsole()
   const shown = shallowReactive(new Map<string, ClusterView>())
   const heard = new Map<string, ClusterView>()
+  const partial = new Map<string, ClusterView>()
   const news = new Set<string>()
   function show(isWanted: (clusterId: string) => boolean): void {
     for (const [clusterId, view] of heard) if (isWanted(clusterId)) shown.set(clusterId, view)
@@ -30,12 +29,14 @@ export function useLiveViews(): ReadonlyMap<string, ClusterView> {
   watch(nowMs, () => show(() => true), { flush: 'sync' })
 
   // Only changes come. Where one was missed, all views are asked for again.
-  const open = (): (() => void) => client.open('clusters.views', {}, ({ clusterId, patch }, missed) => {
+  const open = (): (() => void) => client.open('clusters.views', {}, ({ clusterId, patch, isPartial }, missed) => {
     if (missed > 0) {
       close()
       return void (close = open())
     }
-    const view = applyPatch(heard.get(clusterId), patch) as ClusterView
+    const view = applyPatch(partial.get(clusterId) ?? heard.get(clusterId), patch) as ClusterView
+    if (isPartial) return void partial.set(clusterId, view)
+    partial.delete(clusterId)
     heard.set(clusterId, view)
     const before = shown.get(clusterId)?.derivation
     if (before && nowMs.value - before.atMs <= view.thresholds.staleAfterMs && !isNews(before, view.derivation)) return

@@ -37,19 +37,27 @@ export const useRanking = defineStore('ranking', () => {
     return quiet.length > 0 && quiet.every(Boolean)
   }
 
+  /** Until the moment of a cluster is fetched, its incidents tell its rank at once. */
+  function pastRank(clusterId: string): Rank {
+    const status = statusOf(clusterId)
+    if (moments.statusOf(clusterId).value !== 'loading') return rankOf(status)
+    const needs = incidents.of(clusterId).filter((each) => isOpenAt(each, time.viewMs)).map(({ need }) => need)
+    if (needs.length === 0 && status !== null && ['stopped', 'unknown', 'behind'].includes(status.state)) return rankOf(status)
+    return { need: needs.includes('needs-you') ? 'needs-you' : (needs[0] ?? 'well'), hasNoQuorum: false, isStopped: false }
+  }
+
   const ranks = shallowRef<ReadonlyMap<string, SteadyRank>>(new Map())
   // Once a second, not at each word of each member.
-  watch([() => time.viewMs, () => time.nowMs, () => clusters.list], ([viewMs], [wasMs]) => {
+  watch([() => time.isLive, () => time.nowMs, () => clusters.list], ([isLive]) => {
     const next = new Map((clusters.list ?? []).flatMap(({ id }) => {
-      const status = statusOf(id)
-      const known = viewMs === null && wasMs === null ? ranks.value.get(id) : undefined
-      return status === null ? [] : [[id, steady(known, rankOf(status), time.nowMs)] as const]
+      const status = isLive ? statusOf(id) : null
+      return status === null ? [] : [[id, steady(ranks.value.get(id), rankOf(status), time.nowMs)] as const]
     }))
     if (diff([...ranks.value], [...next]) !== undefined) ranks.value = next
   }, { immediate: true })
 
   const ranked = useSteady(() => (clusters.list ?? []).map((cluster): Ranked => {
-    const rank = ranks.value.get(cluster.id) ?? rankOf(statusOf(cluster.id))
+    const rank = time.isLive ? (ranks.value.get(cluster.id) ?? rankOf(statusOf(cluster.id))) : pastRank(cluster.id)
     return { ...rank, cluster, isSilenced: rank.need !== 'well' && isSilenced(cluster.id) }
   }).sort(worstFirst))
   const countOf = (need: Need): number => ranked.value.filter((each) => sectionOf(each) === need).length

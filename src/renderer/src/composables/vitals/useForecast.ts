@@ -14,7 +14,7 @@ import { DATABASE } from './rows'
 import { dateFormat } from '../../ui/intl'
 
 const DAY_MS = 86_400_000
-const LIMITS = { backMs: 30 * DAY_MS, pointsMax: 200, readEveryMs: 10_000 } as const
+const LIMITS = { backMs: 30 * DAY_MS, pointsMax: 200, membersMax: 9, readEveryMs: 10_000 } as const
 
 export function useForecast(clusterId: string) {
   const { t, locale } = useI18n()
@@ -23,13 +23,14 @@ export function useForecast(clusterId: string) {
   const { moment } = useClusterMoment(clusterId)
   const range = useTimeRange(LIMITS.backMs, clusterId)
   const read = computed<TimeRange>((before) => (before && time.isLive && Math.abs(range.value.toMs - before.toMs) < LIMITS.readEveryMs ? before : range.value))
-  const { series } = useSeries(clusterId, shallowRef([DATABASE.metric]), read, null, () => LIMITS.pointsMax)
+  const nearest = computed(() => (moment.value?.observations ?? [])
+    .flatMap(({ nodeId, storage: { usedBytes, quotaBytes } }) => (isUnknown(usedBytes) || isUnknown(quotaBytes) ? [] : [{ nodeId, used: Number(usedBytes), quota: Number(quotaBytes) }]))
+    .sort((one, other) => other.used / other.quota - one.used / one.quota).slice(0, LIMITS.membersMax))
+  const { series } = useSeries(clusterId, shallowRef([DATABASE.metric]), read, () => nearest.value.map(({ nodeId }) => nodeId).sort(), () => LIMITS.pointsMax)
 
   /** Null if no member tells a quota. */
   const forecast = computed(() => {
-    const [fullest] = (moment.value?.observations ?? [])
-      .flatMap(({ nodeId, storage: { usedBytes, quotaBytes } }) => (isUnknown(usedBytes) || isUnknown(quotaBytes) ? [] : [{ nodeId, used: Number(usedBytes), quota: Number(quotaBytes) }]))
-      .sort((one, other) => other.used / other.quota - one.used / one.quota)
+    const [fullest] = nearest.value
     if (fullest === undefined) return null
     const sizes = pointsOf(DATABASE, (series.value ?? []).filter(({ key }) => key.nodeId === fullest.nodeId)).filter(({ x }) => x <= time.atMs)
     const isFull = fullest.used >= fullest.quota || moment.value?.observations.some(({ alarms }) => alarms.some(({ code }) => /^no-?space$/i.test(code))) === true

@@ -8,6 +8,7 @@ import { provideCrosshair } from '../charts/useCrosshair'
 import { useSeries } from '../charts/useSeries'
 import { useFormat } from '../format/format'
 import { useClusterMoment, useDerivation } from '../moments/moments'
+import { useSteady, useSteadyIn } from '../moments/useSteady'
 import { TIME_LIMITS, useTime } from '../time/time'
 import { pointsOf, valueOf, wholeLine } from './model'
 import { CERTIFICATE, UNITS, type Row } from './rows'
@@ -36,16 +37,29 @@ function ceilingAbove(row: Row, highest: number): number {
   return niceCeiling(Math.max(1, (highest * 1.05) / unit)) * unit
 }
 
-export function useVitals(clusterId: string, rows: Readonly<Ref<readonly Row[]>>, wanted: Readonly<Ref<TimeRange>>, everyMs = (): number => 0) {
+/** The members with what colours their lines. Stays the same object while that does, so that charts are not drawn again with each observation. */
+function useCast(clusterId: string) {
+  const derivation = useDerivation(clusterId)
+  const members = useSteadyIn(() => derivation.value?.topology.nodes ?? [], ['id', 'name', 'stale', 'reachability'])
+  const issues = useSteadyIn(() => derivation.value?.issues ?? [], ['nodeId', 'code'])
+  const leaderId = computed(() => (derivation.value && 'value' in derivation.value.leader ? derivation.value.leader.value : null))
+  return useSteady(() => members.value.map(({ id, name, stale, reachability }) => ({
+    id, name, stale, reachability, leads: leaderId.value === id, issues: issues.value.filter(({ nodeId }) => nodeId === id).map(({ code }): string => code),
+  })))
+}
+
+/** Of more than `linesMax` members only some have lines: the leader and those with issues first. */
+export function useVitals(clusterId: string, rows: Readonly<Ref<readonly Row[]>>, wanted: Readonly<Ref<TimeRange>>, { everyMs = (): number => 0, linesMax = Infinity } = {}) {
   const time = useTime()
   const { moment } = useClusterMoment(clusterId)
-  const derivation = useDerivation(clusterId)
   const crosshair = provideCrosshair()
   const range = computed<TimeRange>((before) => (before && (crosshair.value !== null || (time.isLive && isNear(before, wanted.value, Math.max(2 * TIME_LIMITS.tickMs, everyMs())))) ? before : wanted.value))
-  const members = computed(() => derivation.value?.topology.nodes ?? [])
+  const members = useCast(clusterId)
+  const isSample = computed(() => members.value.length > linesMax)
+  const charted = computed(() => (isSample.value ? members.value.toSorted((one, other) => Number(other.leads) - Number(one.leads) || other.issues.length - one.issues.length).slice(0, linesMax) : members.value))
   const metrics = computed(() => ['up' as const, ...rows.value.map(({ metric }) => metric)])
-  const pointsMax = (): number => Math.max(LIMITS.pointsMin, Math.min(LIMITS.pointsMax, Math.floor(LIMITS.allPointsMax / metrics.value.length / members.value.length)))
-  const { series, failure } = useSeries(clusterId, metrics, range, null, pointsMax)
+  const pointsMax = (): number => Math.max(LIMITS.pointsMin, Math.min(LIMITS.pointsMax, Math.floor(LIMITS.allPointsMax / metrics.value.length / charted.value.length)))
+  const { series, failure } = useSeries(clusterId, metrics, range, () => (isSample.value ? charted.value.map(({ id }) => id) : null), pointsMax)
   const points = computed(() => {
     const byMember = [...Map.groupBy(series.value ?? [], ({ key }) => key.nodeId)]
     return new Map(rows.value.map((row) => [row.id, new Map(byMember.map(([nodeId, its]) => [nodeId, pointsOf(row, its)]))]))
@@ -53,27 +67,20 @@ export function useVitals(clusterId: string, rows: Readonly<Ref<readonly Row[]>>
   const lineOf = (row: Row, nodeId: string): readonly ChartPoint[] => points.value.get(row.id)?.get(nodeId) ?? []
   const said = computed(() => new Map(moment.value?.observations.map((each) => [each.nodeId, each])))
 
-  /** Stays the same object while nothing in it changes, so that charts are not drawn again with each observation. */
-  const cast = computed<readonly { id: string; name: string; leads: boolean; issues: readonly string[] }[]>((before) => {
-    const { leader, issues = [] } = derivation.value ?? {}
-    const now = members.value.map(({ id, name }) => ({
-      id, name, leads: leader !== undefined && 'value' in leader && leader.value === id, issues: issues.filter(({ nodeId }) => nodeId === id).map(({ code }) => code),
-    }))
-    return before && JSON.stringify(before) === JSON.stringify(now) ? before : now
-  })
-  const toneOf = (row: Row, member: (typeof cast.value)[number] | undefined): ChartTone => (member?.issues.includes(row.issue ?? '') ? 'risk' : member?.leads ? 'leader' : 'plain')
+  const toneOf = (row: Row, member: (typeof members.value)[number] | undefined): ChartTone => (member?.issues.includes(row.issue ?? '') ? 'risk' : member?.leads ? 'leader' : 'plain')
 
   /** The values at the crosshair, else at the moment shown. */
   const cellsOf = (row: Row): readonly Cell[] => members.value.map(({ id, name, stale, reachability }, index) => {
-    const [line, atMs] = [lineOf(row, id), crosshair.value]
+    const [line, atMs] = [lineOf(row, id), isSample.value ? null : crosshair.value]
     const value = atMs === null ? valueOf(row, stale ? undefined : said.value.get(id)) : pointAt(line, atMs)?.y ?? unknown('not-measured')
     const last = atMs === null && (stale || reachability !== 'ok') ? line.findLast(({ x, y }) => x <= time.atMs && !Number.isNaN(y)) : undefined
-    return { nodeId: id, name, value, last, tone: toneOf(row, cast.value[index]) }
+    return { nodeId: id, name, value, last, tone: toneOf(row, members.value[index]) }
   })
   /** Why no member has a value at the moment shown; null if one has. */
   const whyNone = (row: Row): UnknownReason | null => {
-    const values = members.value.map(({ id, stale }) => valueOf(row, stale ? undefined : said.value.get(id)))
-    return values.every(isUnknown) ? values.find((each) => each.unknown !== 'unreachable')?.unknown ?? 'unreachable' : null
+    const valueBy = ({ id, stale }: (typeof members.value)[number]): Measured<number> => valueOf(row, stale ? undefined : said.value.get(id))
+    if (members.value.some((member) => !isUnknown(valueBy(member)))) return null
+    return members.value.map(valueBy).filter(isUnknown).find((each) => each.unknown !== 'unreachable')?.unknown ?? 'unreachable'
   }
 
   /** `wholeLabel` gives the label of a row that is drawn as one line for the cluster, and null for a line each. */
@@ -81,15 +88,15 @@ export function useVitals(clusterId: string, rows: Readonly<Ref<readonly Row[]>>
     const charts = rows.value.map((row) => {
       // A clock that is behind is as far off as one that is ahead.
       const height = ({ x, y }: ChartPoint): ChartPoint => ({ x, y: row === CERTIFICATE ? Math.max(0, y) : Math.abs(y) })
-      const each = cast.value.map((member): ChartSeries => ({ id: member.id, label: member.name, colour: toneOf(row, member), points: lineOf(row, member.id).map(height) }))
-      const label = wholeLabel(row)
+      const each = charted.value.map((member): ChartSeries => ({ id: member.id, label: member.name, colour: toneOf(row, member), points: lineOf(row, member.id).map(height) }))
+      const label = isSample.value ? null : wholeLabel(row)
       const lines = label === null ? each : [{ id: '', label, colour: 1, points: wholeLine(row, each.map((line) => line.points)) }]
       return { row, lines, isEmpty: lines.every((line) => line.points.length === 0), highest: row.percentile ? usualHighestOf(lines) : highestOf(lines, 0, Infinity) }
     })
     const compared = Math.max(...charts.map(({ row, highest }) => (row.percentile ? highest : 0)))
     return charts.map((chart) => ({ ...chart, ceiling: ceilingAbove(chart.row, chart.row.percentile ? compared : chart.highest) }))
   }
-  return { range, crosshair, failure, isLoading: computed(() => series.value === null && failure.value === null), cellsOf, whyNone, chartsOf }
+  return { members, charted, range, crosshair, failure, isLoading: computed(() => series.value === null && failure.value === null), cellsOf, whyNone, chartsOf }
 }
 
 export function useVitalWords(clusterId: string) {

@@ -11,7 +11,7 @@ import EventRow from './EventRow.vue'
 import FilterBar from './FilterBar.vue'
 import IncidentRow from './IncidentRow.vue'
 import { linesOf } from './lines'
-import { isFiltering, NO_FILTERS, toggled, type Filters } from './model'
+import { isFiltering, NO_FILTERS, ROWS_MAX, toggled, type Filters } from './model'
 import { useEvents } from './useEvents'
 
 const props = defineProps<{ clusterId: string }>()
@@ -41,10 +41,9 @@ const foldedIds = shallowRef<readonly string[]>([])
 const lines = computed(() => linesOf(rows.value, incidents.of(props.clusterId), foldedIds.value))
 
 const virtual = useVirtualizer(computed(() => ({
-  count: lines.value.length, getScrollElement: () => scroller.value, estimateSize: () => ROW_PX, overscan: 12,
-  getItemKey: (index: number) => lines.value[index]?.key ?? index,
+  count: lines.value.length, getScrollElement: () => scroller.value, estimateSize: () => ROW_PX, overscan: 6,
 })))
-const items = computed(() => virtual.value.getVirtualItems().map((item) => ({ ...item, line: lines.value[item.index] })))
+const items = computed(() => virtual.value.getVirtualItems().map((item) => ({ ...item, line: lines.value.at(item.index) })))
 /** The newest row at or before the moment shown. */
 const currentId = computed(() => (time.viewMs === null ? null : (rows.value.find((row) => row.atMs <= (time.viewMs ?? 0))?.id ?? null)))
 
@@ -111,12 +110,13 @@ useKeys(() => t('events.title'), () => [
     <EmptyState v-else-if="rows.length === 0 && !events.failure.value" :icon="History" :title="t('events.none')" :text="t('events.noneHint')" />
     <div v-else ref="scroller" class="scroller" role="region" tabindex="-1" :aria-label="t('events.title')" @scroll.passive="onScroll" @keydown="onKey">
       <ul class="rows" :style="{ height: `${virtual.getTotalSize()}px` }">
-        <li v-for="{ line, ...item } of items" :key="String(item.key)" class="row" :class="line?.incident?.need" :data-index="item.index" :aria-setsize="lines.length" :aria-posinset="item.index + 1" :style="{ transform: `translateY(${item.start}px)` }">
+        <li v-for="{ line, ...item } of items" :key="line?.key ?? item.index" class="row" :class="line?.incident?.need" :data-index="item.index" :aria-setsize="lines.length" :aria-posinset="item.index + 1" :style="{ transform: `translateY(${item.start}px)` }">
           <EventRow v-if="line?.event" :event="line.event" :name="nameOf(line.event.nodeId)" :day="line.day" :current="line.event.id === currentId" @open="open" />
           <IncidentRow v-else-if="line" :incident="line.incident" :view-ms="time.viewMs" :folded="foldedIds.includes(line.incident.id)" @toggle="foldedIds = toggled(foldedIds, $event)" />
         </li>
       </ul>
       <p v-if="events.list.value.more" class="end">{{ t('page.loading') }}</p>
+      <p v-else-if="rows.length >= ROWS_MAX" class="end">{{ t('many.olderEvents') }}</p>
     </div>
   </div>
 </template>

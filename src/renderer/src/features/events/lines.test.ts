@@ -11,7 +11,10 @@ const INCIDENTS = [
   incident({ id: 'certificate', sinceMs: 1_000, untilMs: null, parts: [{ atMs: 2_000, kind: 'alert', sentence: said('ends') }] }),
 ]
 const EVENTS = [event(30, 'leader-elected'), event(23, 'alert-resolved', 'failed'), event(15, 'operation-load-started'), event(11, 'link-down'), event(10, 'node-down'), event(2, 'alert-fired', 'ends')]
-const shown = (folded: string[]): string[] => linesOf(EVENTS, INCIDENTS, folded).map((line) => `${line.event?.id ?? '#'} ${line.incident?.id ?? ''}`.trim())
+function shown(folded: string[]): string[] {
+  const lines = linesOf(EVENTS, INCIDENTS, folded)
+  return Array.from({ length: lines.length }, (_, i) => `${lines.at(i)?.event?.id ?? '#'} ${lines.at(i)?.incident?.id ?? ''}`.trim())
+}
 
 it('events stand under their incident, and what only happened meanwhile does not', () => {
   expect(shown([])).toEqual(['30', '# kill', '23 kill', '11 kill', '10 kill', '15', '# certificate', '2 certificate'])

@@ -1,6 +1,7 @@
 /** Events under the incidents that they are part of. Pure. */
 import type { RecordedEvent } from '../../../../contract/history'
 import type { Incident } from '../../../../contract/incidents'
+import { diff } from '../../../../core/base'
 import { kindsOf, startsDay } from './model'
 
 export type Line =
@@ -19,32 +20,47 @@ const endOf = ({ untilMs }: Incident): number => untilMs ?? Number.MAX_SAFE_INTE
 
 /** An incident that lists the event has it. Else it goes to a disturbance of that time: one of its member, or the newest. */
 function incidentOf({ atMs, kind, nodeId, sentence }: RecordedEvent, near: readonly Incident[]): Incident | null {
-  const said = JSON.stringify(sentence)
-  const listing = near.find(({ parts }) => parts.some((part) => (part.kind === 'alert' || part.atMs === atMs) && part.sentence.key === sentence.key && JSON.stringify(part.sentence) === said))
+  const listing = near.find(({ parts }) => parts.some((part) => (part.kind === 'alert' || part.atMs === atMs) && part.sentence.key === sentence.key && diff(part.sentence, sentence) === undefined))
   if (listing || !EFFECTS.has(kind)) return listing ?? null
   const lasting = near.filter((each) => atMs <= endOf(each) && each.parts.some((part) => part.kind !== 'alert' && part.kind !== 'unseen'))
   return lasting.find(({ nodeIds }) => nodeId !== null && nodeIds.includes(nodeId)) ?? lasting[0] ?? null
 }
 
+/** A line is made when it is asked for: there may be a hundred thousand, and a few are in sight. */
+export interface Lines {
+  readonly length: number
+  at(index: number): Line | undefined
+}
+
 /** `events` are newest first. The events of an incident stand together, at the place of its newest one. */
-export function linesOf(events: readonly RecordedEvent[], incidents: readonly Incident[], foldedIds: readonly string[]): readonly Line[] {
+export function linesOf(events: readonly RecordedEvent[], incidents: readonly Incident[], foldedIds: readonly string[]): Lines {
   const older = incidents.toSorted((one, other) => endOf(one) - endOf(other))
   let near: Incident[] = []
-  const groups = Map.groupBy(events, (event) => {
-    const reached = older.splice(older.findLastIndex((each) => endOf(each) + LIMITS.lateMs < event.atMs) + 1)
-    near = [...near, ...reached].filter(({ sinceMs }) => sinceMs - LIMITS.earlyMs <= event.atMs).sort((one, other) => other.sinceMs - one.sinceMs)
-    return incidentOf(event, near) ?? event.id
-  })
-  const shown: RecordedEvent[] = []
-  const lines: Line[] = []
-  for (const [owner, own] of groups) {
-    const incident = typeof owner === 'object' ? owner : null
-    if (incident) lines.push({ key: `# ${incident.id}`, incident, event: null })
-    if (incident && foldedIds.includes(incident.id)) continue
-    for (const event of own) {
-      shown.push(event)
-      lines.push({ key: String(event.id), incident, event, day: startsDay(shown, shown.length - 1) })
-    }
+  const owners = new Map<RecordedEvent, Incident>()
+  for (const event of events) {
+    for (let next = older.at(-1); next && endOf(next) + LIMITS.lateMs >= event.atMs; next = older.at(-1)) near = [...near, ...older.splice(-1)].sort((one, other) => other.sinceMs - one.sinceMs)
+    while (near[0] && near[0].sinceMs - LIMITS.earlyMs > event.atMs) near.shift()
+    const owner = near.length > 0 && incidentOf(event, near)
+    if (owner) owners.set(event, owner)
   }
-  return lines
+  const groups = Map.groupBy(owners.keys(), (event) => owners.get(event))
+  const order: (RecordedEvent | Incident)[] = []
+  for (const event of events) {
+    const owner = owners.get(event)
+    if (owner === undefined) order.push(event)
+    else if (groups.get(owner)?.[0] === event) for (const each of [owner, ...(foldedIds.includes(owner.id) ? [] : (groups.get(owner) ?? []))]) order.push(each)
+  }
+  function eventAbove(index: number): readonly RecordedEvent[] {
+    const above = order[index - 1]
+    return above === undefined ? [] : 'parts' in above ? eventAbove(index - 1) : [above]
+  }
+  return {
+    length: order.length,
+    at: (index) => {
+      const found = order[index]
+      if (found === undefined || 'parts' in found) return found && { key: `# ${found.id}`, incident: found, event: null }
+      const above = eventAbove(index)
+      return { key: String(found.id), incident: owners.get(found) ?? null, event: found, day: startsDay([...above, found], above.length) }
+    },
+  }
 }

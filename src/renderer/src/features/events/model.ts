@@ -27,8 +27,8 @@ export function toggled<Item>(items: readonly Item[], item: Item): readonly Item
 
 export const isFiltering = (filters: Filters): boolean => filters.kinds.length + filters.severities.length + filters.nodeIds.length > 0 || filters.text.trim() !== ''
 
-/** Rows kept in the window; older ones are fetched again when scrolled to. */
-export const ROWS_MAX = 20_000
+/** Rows kept in the window; the time bar and the filters reach older ones. */
+export const ROWS_MAX = 150_000
 
 export interface EventList {
   /** Newest first, each once. */
@@ -42,8 +42,9 @@ export const EMPTY_LIST: EventList = { rows: [], waiting: [], more: false }
 
 /** A page from the record, to follow behind what is there. */
 export function withPage(list: EventList, page: readonly RecordedEvent[], more: boolean): EventList {
-  const known = new Set(list.rows.map((row) => row.id))
-  return { ...list, rows: [...list.rows, ...page.filter((row) => !known.has(row.id))].slice(0, ROWS_MAX), more: more && list.rows.length + page.length < ROWS_MAX }
+  const fresh = new Map(page.map((row) => [row.id, row]))
+  for (const { id } of list.rows) fresh.delete(id)
+  return { ...list, rows: list.rows.concat([...fresh.values()].slice(0, ROWS_MAX - list.rows.length)), more: more && list.rows.length + page.length < ROWS_MAX }
 }
 
 /** One from the tail. While one reads further down, it waits, so that nothing moves under the eyes. */

@@ -4,7 +4,7 @@ import type { Failure } from '../../../../core/base'
 import { useConsole } from '../../composables'
 import { EMPTY_LIST, filterOf, withArrival, withPage, withWaitingShown, type EventList, type Filters } from './model'
 
-const LIMITS = { pageRows: 300, settleMs: 200 } as const
+const LIMITS = { pageRows: 1_000, settleMs: 200 } as const
 
 /** `untilMs` is null while live; `atTop` says whether arrivals may be shown at once. */
 export function useEvents(clusterId: string, filters: Readonly<Ref<Filters>>, untilMs: () => number | null, atTop: () => boolean) {

@@ -4,7 +4,8 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BellOff } from 'lucide-vue-next'
 import { isUnknown, unknown, type Measured } from '../../../../core/observation'
-import { useClusterMoment, useDerivation, useFormat, useIncidents, useRanking, useSentence } from '../../composables'
+import { useClusterMoment, useDerivation, useFormat, useIncidents, useRanking, useSentence, useSight } from '../../composables'
+import { useSteady } from '../../composables/moments/useSteady'
 import { sectionOf, type Ranked } from '../../composables/ranking/model'
 import NeedMark from '../../composables/ranking/NeedMark.vue'
 import StateSentence from '../../composables/ranking/StateSentence.vue'
@@ -22,8 +23,14 @@ const ranking = useRanking()
 const incidents = useIncidents()
 const cluster = computed(() => props.ranked.cluster)
 const derivation = useDerivation(() => cluster.value.id)
-const { moment } = useClusterMoment(() => cluster.value.id)
-const status = computed(() => ranking.statusOf(cluster.value.id))
+const { moment, status: reading } = useClusterMoment(() => cluster.value.id)
+useSight(() => cluster.value.id, 'row')
+const status = useSteady(() => {
+  const found = ranking.statusOf(cluster.value.id)
+  return found && { state: found.state, need: found.need, sentence: found.sentence }
+})
+const title = computed(() => status.value && tell(status.value.sentence))
+const section = computed(() => t(`overview.needs.${sectionOf(props.ranked)}`))
 const figures = computed(() => figuresOf(moment.value, derivation.value))
 const typeset = (value: Measured<number>, decimals = 0) => (isUnknown(value) ? value : format.value.number(value, decimals))
 const margin = computed(() => {
@@ -40,17 +47,17 @@ const silenced = computed(() => ofDay.value.length - count.value)
 </script>
 
 <template>
-  <tr class="row" :class="[size, status?.need, status?.state]" @click="$emit('open')" @keydown.enter.self="$emit('open')">
+  <tr class="row" :class="[size, status?.need, status?.state, { old: reading !== 'ready' }]" :aria-busy="reading === 'loading'" @click="$emit('open')" @keydown.enter.self="$emit('open')">
     <th scope="row">
       <div class="who">
         <NeedMark :need="ranked.need" :state="status?.state ?? 'unknown'" :is-silenced="ranked.isSilenced" :size-px="size === 'low' ? 12 : 16" />
         <span class="clipped" :title="cluster.name">
           <span class="name">{{ cluster.name }}</span> <small>{{ [cluster.critical && t('overview.critical'), cluster.engine, cluster.group].filter(Boolean).join(' · ') }}</small>
         </span>
-        <span class="visually-hidden">{{ t(`overview.needs.${sectionOf(ranked)}`) }}</span>
+        <span class="visually-hidden">{{ section }}</span>
       </div>
     </th>
-    <td><StateSentence class="clipped now" :sentence="status?.sentence" :title="status && tell(status.sentence)" /></td>
+    <td><StateSentence class="clipped now" :sentence="status?.sentence" :title="title" /></td>
     <td data-leaves="last"><ClusterStrip :cluster="cluster" :axis="axis" @open="$emit('open', $event)" /></td>
     <FigureCell class="margin" data-leaves="second" :value="margin" />
     <FigureCell data-leaves="second" :value="typeset(figures.requests)" />
@@ -80,5 +87,5 @@ small { color: var(--text-3); font-size: var(--text-s); }
 .row:not(.tall, .well) .now :deep(.second) { position: absolute; width: 1px; overflow: hidden; clip-path: inset(50%); }
 .needs-you:not(.quorate) .margin { color: var(--state-lost); }
 .row .quiet { display: inline-flex; align-items: center; gap: 2px; }
-.behind .end { color: var(--text-3); }
+.behind .end, .row.old :is(.now, .end) { color: var(--text-3); }
 </style>

@@ -10,6 +10,8 @@ import { axisOf, HOUR_MS, placeOn, ticksOf } from './strip'
 const props = defineProps<{ lines: readonly Line[]; order: Order }>()
 defineEmits<{ open: [clusterId: string, atMs?: number] }>()
 const BEYOND_SIGHT_PX = 120
+/** Live strips move in steps of less than a pixel. */
+const AXIS_STEP_MS = 10_000
 /** When each column leaves a window that gets narrower. */
 const FIGURES = { margin: 'second', requests: 'second', commit: 'first', lag: 'first', incidents: 'first' } as const
 const STEPS: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1, PageDown: 20, PageUp: -20, End: Infinity, Home: -Infinity }
@@ -20,7 +22,8 @@ const ranking = useRanking()
 const scroller = useTemplateRef<HTMLElement>('scroller')
 const heightPx = useHeight(scroller)
 const scrolledPx = shallowRef(0)
-const axis = computed(() => axisOf(time.atMs, Math.min(...ranking.ranked.map(({ cluster }) => cluster.createdAtMs))))
+const endMs = computed(() => time.viewMs ?? Math.ceil(time.nowMs / AXIS_STEP_MS) * AXIS_STEP_MS)
+const axis = computed(() => axisOf(endMs.value, Math.min(...ranking.ranked.map(({ cluster }) => cluster.createdAtMs))))
 const hours = computed(() => Math.round((axis.value.toMs - axis.value.fromMs) / HOUR_MS))
 const rows = computed(() => props.lines.filter(({ size }) => size !== 'heading'))
 const chosen = shallowRef('')

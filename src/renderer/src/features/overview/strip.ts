@@ -35,12 +35,14 @@ export function placeOn(axis: Span, { fromMs, toMs }: Span): { right: string; wi
 /** When some member answered, when the cluster was stopped on purpose, and when nothing is known. `switches` are its stops and starts, newest first. */
 export function stretchesOf(span: Span, up: readonly Pick<SeriesPoints, 'atMs' | 'maximum' | 'stepMs'>[], switches: readonly Pick<RecordedEvent, 'atMs' | 'kind'>[]): Stretch[] {
   const heard = up.flatMap(({ atMs, maximum, stepMs }) => atMs.filter((_, i) => maximum[i] === 1).map((fromMs) => ({ fromMs, toMs: fromMs + stepMs })))
+    .sort((one, other) => other.fromMs - one.fromMs)
+  let heardUntilMs = -Infinity
   const stepMs = Math.max((span.toMs - span.fromMs) / STRIP_POINTS, HOUR_MS / STRIP_POINTS)
   const stretches: Stretch[] = []
   for (let fromMs = span.fromMs; fromMs < span.toMs; fromMs += stepMs) {
     const toMs = Math.min(fromMs + stepMs, span.toMs)
-    const step = { fromMs: toMs - stepMs, toMs }
-    const kind = heard.some((each) => overlaps(each, step)) ? 'well' : switches.find(({ atMs }) => atMs <= toMs)?.kind === STOPPED ? 'stopped' : 'no-word'
+    while ((heard.at(-1)?.fromMs ?? Infinity) <= toMs) heardUntilMs = Math.max(heardUntilMs, heard.pop()?.toMs ?? 0)
+    const kind = heardUntilMs >= toMs - stepMs ? 'well' : switches.find(({ atMs }) => atMs <= toMs)?.kind === STOPPED ? 'stopped' : 'no-word'
     const joined = stretches.at(-1)?.kind === kind ? stretches.pop() : undefined
     stretches.push({ kind, fromMs: joined?.fromMs ?? fromMs, toMs })
   }

@@ -4,7 +4,7 @@ import { useConnection, useConsole } from '../../composables'
 import { STARTED, STOPPED, stretchesOf, STRIP_POINTS, type Span, type Stretch } from './strip'
 
 /** Rows that only scroll past read nothing. The others wait for different times, so that the console is not asked by all at once. */
-export const READ = { everyMs: 60_000, afterMsMin: 100, spreadMs: 600, switchesMax: 100 } as const
+export const READ = { everyMs: 60_000, afterMsMin: 250, spreadMs: 600, switchesMax: 100 } as const
 
 /** What the history tells of a cluster along the axis; empty until it is read. */
 export function useHeard({ id: clusterId, createdAtMs }: ClusterInfo, axis: () => Span): Readonly<Ref<readonly Stretch[]>> {
@@ -14,7 +14,6 @@ export function useHeard({ id: clusterId, createdAtMs }: ClusterInfo, axis: () =
   let timer: ReturnType<typeof setTimeout> | undefined
   let latest: Span | undefined
   async function read(): Promise<void> {
-    timer = undefined
     const span = (latest = { fromMs: Math.floor(axis().fromMs), toMs: Math.ceil(axis().toMs) })
     const filter = { clusterId, nodeIds: [], kinds: [STOPPED, STARTED], severities: [], text: '', fromMs: null, toMs: span.toMs }
     const [up, switches] = await Promise.all([
@@ -24,7 +23,9 @@ export function useHeard({ id: clusterId, createdAtMs }: ClusterInfo, axis: () =
     if (span === latest) stretches.value = stretchesOf({ ...span, fromMs: Math.max(span.fromMs, createdAtMs) }, up.ok ? up.value.series : [], switches.ok ? switches.value.events : [])
   }
   watch([() => Math.floor(axis().toMs / READ.everyMs), () => connection.state], () => {
-    if (connection.state === 'connected') timer ??= setTimeout(() => void read(), READ.afterMsMin + Math.random() * READ.spreadMs)
+    // While the time bar is dragged, the console is left to the rows' own moments.
+    clearTimeout(timer)
+    if (connection.state === 'connected') timer = setTimeout(() => void read(), READ.afterMsMin + Math.random() * READ.spreadMs)
   }, { immediate: true })
   onScopeDispose(() => clearTimeout(timer))
   return stretches

@@ -23,11 +23,12 @@ const planned = computed(() => silences.standing(props.clusterId, time.atMs).fil
   (fromMs > time.atMs ? { atMs: fromMs, text: t('incidents.coming.maintenance', { reason }) } : { atMs: untilMs, text: t('incidents.coming.silence', { reason }) })))
 const certificates = computed(() => props.observations.flatMap((said) => {
   const atMs = vitalOf(said, 'certificate-ends-at')
-  return isUnknown(atMs) ? [] : [{ atMs, text: t('incidents.coming.certificate', { name: props.nameOf(said.nodeId) }) }]
+  return isUnknown(atMs) ? [] : [{ atMs, nodeId: said.nodeId }]
 }))
 const areCertificatesFar = computed(() => certificates.value.length > 0 && certificates.value.filter(({ atMs }) => atMs > time.atMs + AHEAD_MS_MAX).length === props.observations.length)
 const full = computed(() => (forecast.value?.fullAtMs ? [{ atMs: forecast.value.fullAtMs, text: t('incidents.coming.full', { name: props.nameOf(forecast.value.nodeId) }) }] : []))
-const lines = computed(() => soonest([...planned.value, ...full.value, ...soonest(certificates.value, 1)], LINES_MAX))
+const ending = computed(() => soonest(certificates.value, 1).map(({ atMs, nodeId }) => ({ atMs, text: t('incidents.coming.certificate', { name: props.nameOf(nodeId) }) })))
+const lines = computed(() => soonest([...planned.value, ...full.value, ...ending.value], LINES_MAX))
 const when = (atMs: number): string => dateFormat(locale.value, atMs - time.atMs < DAY_MS ? { timeStyle: 'short', hourCycle: 'h23' } : { dateStyle: 'medium' }).format(atMs)
 </script>
 

@@ -4,17 +4,19 @@ import { computed, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Maximize2, Minus, Plus } from 'lucide-vue-next'
 import { DRAWER_TARGET, useClusterMoment, useClusters, useDerivation, useDrawerContent, useFailure, useKeys, useTime } from '../../composables'
-import { drawingLinks, drawingNodes, followsOf } from '../../composables/drawing/drawing'
+import { followsOf } from '../../composables/drawing/drawing'
+import { useDrawing } from '../../composables/drawing/useDrawing'
 import { useSteady } from '../../composables/moments/useSteady'
 import MemberDialog from '../../composables/sandbox/MemberDialog.vue'
 import { useSandbox } from '../../composables/sandbox/useSandbox'
-import { Button, ContextMenu, EmptyState, FailureNotice, IconButton, LoadingState, Segmented } from '../../ui'
+import { Button, ContextMenu, EmptyState, FailureNotice, IconButton, LoadingState, Segmented, TextInput } from '../../ui'
 import ClusterCanvas from '../../ui/drawing/ClusterCanvas.vue'
 import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
-import { drawingKindOf } from '../../ui/drawing/layout'
+import { RING_NODES_MAX } from '../../ui/drawing/layout'
 import LinkDetail from './LinkDetail.vue'
 import Legend from './Legend.vue'
 import MemberTable from './MemberTable.vue'
+import { membersFitting } from './model'
 import NodeDetail from './NodeDetail.vue'
 import SideColumn from './SideColumn.vue'
 import TopologyTables from './TopologyTables.vue'
@@ -23,7 +25,7 @@ import { useTopologyActions } from './useTopologyActions'
 import VitalsStrip from './VitalsStrip.vue'
 
 const props = defineProps<{ clusterId: string }>()
-const { t, locale } = useI18n()
+const { t } = useI18n()
 const tellFailure = useFailure()
 const time = useTime()
 const clusters = useClusters()
@@ -35,15 +37,19 @@ const view = ref<'drawing' | 'tables'>('drawing')
 const showRtt = ref(true)
 const showRates = ref(false)
 const topology = computed(() => derivation.value?.topology ?? { nodes: [], links: [] })
-const names = computed(() => new Map(topology.value.nodes.map((node) => [node.id, node.name])))
+const { kind, nodes, links, wires } = useDrawing(() => props.clusterId, () => sandbox.processes.value, () => sandbox.faults.value)
+const glyphs = useSteady(() => (derivation.value?.configuration ? [] : [...new Set(nodes.value.map((node) => node.glyph))]))
+const names = computed(() => new Map(nodes.value.map((node) => [node.id, node.name])))
 const nameOf = (id: string): string => names.value.get(id) ?? id
-const nodes = useSteady(() => drawingNodes(topology.value.nodes, sandbox.processes.value, t))
-const links = computed(() => (derivation.value ? drawingLinks(derivation.value, sandbox.faults.value, t, locale.value) : []))
-const kind = computed(() => drawingKindOf(nodes.value.length, links.value.length))
+const search = useTemplateRef<{ focus(): void }>('search')
+const wanted = ref('')
+const hasSearch = computed(() => nodes.value.length > RING_NODES_MAX)
+const fitting = computed(() => (hasSearch.value && wanted.value.trim() !== '' ? membersFitting(nodes.value, wanted.value) : null))
+const found = computed(() => fitting.value && new Set(fitting.value.map(({ id }) => id)))
 /** Engines that measure no links leave them all unknown: then what members say of their leader is drawn in their place. */
-const measured = computed(() => links.value.some((link) => link.state !== 'unknown' || link.rttText !== null || link.rateText !== null))
+const measured = computed(() => wires.value.some(({ state }) => state !== 'unknown') || links.value.some((link) => link.rttText !== null || link.rateText !== null))
 const drawnLinks = computed(() => (measured.value ? links.value : []))
-const follows = useSteady(() => (!measured.value && moment.value ? followsOf(moment.value.observations) : []))
+const follows = useSteady(() => (kind.value === 'svg' && !measured.value && moment.value ? followsOf(moment.value.observations) : []))
 const pulse = useElectionPulse(derivation, computed(() => time.isLive))
 
 const selectedNode = ref<string | null>(null)
@@ -72,6 +78,7 @@ useDrawerContent(drawerTitle, clear)
 const actions = useTopologyActions(sandbox, nameOf, () => topology.value.nodes)
 const drawing = useTemplateRef<{ zoomBy(factor: number): void; fit(): void }>('drawing')
 useKeys(() => t('topology.title'), () => [
+  ...(hasSearch.value ? [{ keys: '/', text: t('many.find'), run: (event: KeyboardEvent) => { event.preventDefault(); search.value?.focus() } }] : []),
   { keys: 'V', text: t('topology.keys.tables'), run: () => (view.value = view.value === 'drawing' ? 'tables' : 'drawing') },
   { keys: 'R', text: t('topology.keys.rtt'), run: () => (showRtt.value = !showRtt.value) },
   { keys: 'M', text: t('topology.keys.rates'), run: () => (showRates.value = !showRates.value) },
@@ -85,6 +92,10 @@ useKeys(() => t('topology.title'), () => [
   <div class="topology">
     <div class="bar" role="toolbar" :aria-label="t('topology.toolbar')">
       <Segmented v-model="view" :label="t('topology.view')" :options="[{ value: 'drawing', text: t('topology.drawing') }, { value: 'tables', text: t('topology.tables') }]" />
+      <template v-if="hasSearch">
+        <TextInput ref="search" v-model="wanted" class="search" type="search" :label="t('many.find')" :placeholder="t('many.findHint')" @keydown.esc="wanted = ''" @enter="fitting?.[0] && selectNode(fitting[0].id)" />
+        <span class="faint" role="status">{{ found && t('many.found', found.size) }}</span>
+      </template>
       <template v-if="view === 'drawing' && kind === 'svg' && measured">
         <Button size="s" :variant="showRtt ? 'default' : 'quiet'" :aria-pressed="showRtt" @press="showRtt = !showRtt">{{ t('topology.rtt') }}</Button>
         <Button size="s" :variant="showRates ? 'default' : 'quiet'" :aria-pressed="showRates" @press="showRates = !showRates">{{ t('topology.rates') }}</Button>
@@ -101,7 +112,7 @@ useKeys(() => t('topology.title'), () => [
     <LoadingState v-if="!derivation && status === 'loading'" class="pad" :text="t('topology.loading')" />
     <EmptyState v-else-if="nodes.length === 0" :title="t('page.nothingHeard')" :text="t('page.nothingHeardHint')" />
     <TopologyTables
-      v-else-if="view === 'tables'" :nodes="topology.nodes" :links="topology.links" :name-of="nameOf" :processes="sandbox.processes.value" :selected="selectedNode"
+      v-else-if="view === 'tables'" :nodes="topology.nodes" :links="topology.links" :name-of="nameOf" :processes="sandbox.processes.value" :selected="selectedNode" :found="found"
       @select="selectNode" @select-link="selectLink"
     />
     <ContextMenu v-else :entries="actions.entries.value" :heading="actions.heading.value" :disabled="actions.entries.value.length === 0" @choose="actions.choose">
@@ -112,14 +123,14 @@ useKeys(() => t('topology.title'), () => [
           @menu="actions.aimAtNode" @link-menu="actions.aimAtLink" @background-menu="actions.aimAtNothing"
         />
         <ClusterCanvas
-          v-else ref="drawing" :label="t('topology.drawingLabel')" :nodes="nodes" :links="links" :selected-node="selectedNode"
+          v-else ref="drawing" :label="t('topology.drawingLabel')" :nodes="nodes" :links="wires" :found="found" :selected-node="selectedNode"
           @select="selectNode" @clear="clear" @menu="actions.aimAtNode" @background-menu="actions.aimAtNothing"
         />
-        <Legend class="legend" :glyphs="derivation?.configuration ? [] : nodes.map((node) => node.glyph)" :has-links="measured" :has-follows="follows.length > 0" />
+        <Legend class="legend" :glyphs="glyphs" :has-links="measured" :has-follows="follows.length > 0" />
       </div>
     </ContextMenu>
     <SideColumn v-if="drawerTitle === null" class="side" :cluster-id="clusterId" :observations="moment?.observations ?? []" :name-of="nameOf" @refill="actions.asking.value = { kind: 'refill', nodeId: $event }">
-      <MemberTable v-if="derivation && view === 'drawing'" :nodes="nodes" :derivation="derivation" :observations="moment?.observations ?? []" @select="selectNode" @all="view = 'tables'" />
+      <MemberTable v-if="derivation && view === 'drawing'" :nodes="fitting ?? nodes" :derivation="derivation" :observations="moment?.observations ?? []" @select="selectNode" @all="view = 'tables'" />
     </SideColumn>
     <VitalsStrip v-if="nodes.length > 0" class="below" :cluster-id="clusterId" />
     <MemberDialog v-model="actions.asking.value" :sandbox="sandbox" :cluster="clusters.byId(clusterId)?.name ?? ''" :critical="clusters.byId(clusterId)?.critical ?? false" :members="topology.nodes" />
@@ -144,6 +155,7 @@ useKeys(() => t('topology.title'), () => [
 .below { grid-area: below; }
 .side { grid-area: side; width: clamp(380px, 28vw, 460px); margin: var(--space-2) var(--space-4) var(--space-3) 0; contain: size; }
 .bar { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2); padding: var(--space-2) var(--space-4); }
+.search { flex: 0 1 180px; }
 .pad { padding: var(--space-4); }
 .stage { display: flex; flex-direction: column; flex: 1; min-height: 180px; overflow: hidden; }
 .stage > :first-child { flex: 1; min-height: 0; }

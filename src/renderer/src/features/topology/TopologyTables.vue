@@ -1,5 +1,6 @@
 <script setup lang="ts">
 /** The drawing as two tables: members, and links in each direction. */
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown } from '../../../../core/observation'
 import type { TopologyLink, TopologyNode } from '../../../../core/observe/types'
@@ -7,46 +8,54 @@ import { useFormat, useTime } from '../../composables'
 import FenceChip from '../../composables/fence/FenceChip.vue'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 import { glyphOf, kindText, ratesOf, rttText, type ProcessStates } from '../../composables/drawing/drawing'
+import PagedRows from './PagedRows.vue'
 
-defineProps<{ nodes: readonly TopologyNode[]; links: readonly TopologyLink[]; nameOf: (id: string) => string; processes: ProcessStates; selected: string | null }>()
+const props = defineProps<{ nodes: readonly TopologyNode[]; links: readonly TopologyLink[]; nameOf: (id: string) => string; processes: ProcessStates; selected: string | null; found: ReadonlySet<string> | null }>()
 const emit = defineEmits<{ select: [nodeId: string]; selectLink: [from: string, to: string] }>()
 const { t, locale } = useI18n()
 const format = useFormat()
 const time = useTime()
 const FIGURES: readonly string[] = ['age', 'rtt', 'bytes']
+const fits = (id: string): boolean => props.found?.has(id) ?? true
+const fittingNodes = computed(() => props.nodes.filter(({ id }) => fits(id)))
+const fittingLinks = computed(() => props.links.filter(({ from, to }) => fits(from) || fits(to)))
 </script>
 
 <template>
   <div class="tables">
-    <table>
-      <caption>{{ t('topology.members') }}</caption>
-      <thead><tr><th v-for="column of ['name', 'role', 'epoch', 'state', 'domain', 'endpoint', 'age']" :key="column" scope="col" :class="{ figure: FIGURES.includes(column) }">{{ t(`topology.columns.${column}`) }}</th></tr></thead>
-      <tbody>
-        <tr v-for="node of nodes" :key="node.id" :class="{ selected: node.id === selected }">
-          <th scope="row"><button type="button" @click="emit('select', node.id)">{{ node.name }}</button></th>
-          <td><span class="role"><svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="glyphOf(node, processes)" /></svg>{{ t(`drawing.roles.${glyphOf(node, processes)}`) }}<template v-if="node.half || !node.voter"> · {{ t(node.half ? `drawing.halves.${node.half}` : 'drawing.nonVoter') }}</template></span></td>
-          <td><FenceChip v-if="!isUnknown(node.fence)" :fence="node.fence" bare /><template v-else>–</template></td>
-          <td>{{ t(`topology.reachability.${node.reachability}`) }}<template v-if="node.stale"> · {{ t('drawing.stale') }}</template></td>
-          <td>{{ node.domain ?? '–' }}</td>
-          <td class="mono">{{ node.endpoint }}</td>
-          <td class="figure">{{ node.heardAtMs === null || node.reachability !== 'ok' ? '–' : format.span(Math.max(0, time.atMs - node.heardAtMs)) }}</td>
-        </tr>
-      </tbody>
-    </table>
-    <table>
-      <caption>{{ t('topology.links') }}</caption>
-      <thead><tr><th v-for="column of ['from', 'to', 'state', 'rtt', 'bytes', 'messages']" :key="column" scope="col" :class="{ figure: FIGURES.includes(column) }">{{ t(`topology.columns.${column}`) }}</th></tr></thead>
-      <tbody>
-        <tr v-for="link of links" :key="`${link.from}>${link.to}`">
-          <th scope="row"><button type="button" @click="emit('selectLink', link.from, link.to)">{{ nameOf(link.from) }}</button></th>
-          <td>{{ nameOf(link.to) }}</td>
-          <td :class="link.state">{{ t(`drawing.linkState.${link.state}`) }}</td>
-          <td class="figure">{{ rttText(link.rttMs, locale) ?? '–' }}</td>
-          <td class="figure">{{ isUnknown(link.bytesPerSecond) ? '–' : `${format.bytes(link.bytesPerSecond)}/s` }}</td>
-          <td>{{ ratesOf(link).map((rate) => `${kindText(rate.kind, t)} ${format.number(rate.perSecond, rate.perSecond < 10 ? 1 : 0)}/s`).join(' · ') || '–' }}</td>
-        </tr>
-      </tbody>
-    </table>
+    <PagedRows v-slot="{ shown }" :rows="fittingNodes" :label="t('topology.members')">
+      <table>
+        <caption>{{ t('topology.members') }}</caption>
+        <thead><tr><th v-for="column of ['name', 'role', 'epoch', 'state', 'domain', 'endpoint', 'age']" :key="column" scope="col" :class="{ figure: FIGURES.includes(column) }">{{ t(`topology.columns.${column}`) }}</th></tr></thead>
+        <tbody>
+          <tr v-for="node of shown" :key="node.id" :class="{ selected: node.id === selected }">
+            <th scope="row"><button type="button" @click="emit('select', node.id)">{{ node.name }}</button></th>
+            <td><span class="role"><svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="glyphOf(node, processes)" /></svg>{{ t(`drawing.roles.${glyphOf(node, processes)}`) }}<template v-if="node.half || !node.voter"> · {{ t(node.half ? `drawing.halves.${node.half}` : 'drawing.nonVoter') }}</template></span></td>
+            <td><FenceChip v-if="!isUnknown(node.fence)" :fence="node.fence" bare /><template v-else>–</template></td>
+            <td>{{ t(`topology.reachability.${node.reachability}`) }}<template v-if="node.stale"> · {{ t('drawing.stale') }}</template></td>
+            <td>{{ node.domain ?? '–' }}</td>
+            <td class="mono">{{ node.endpoint }}</td>
+            <td class="figure">{{ node.heardAtMs === null || node.reachability !== 'ok' ? '–' : format.span(Math.max(0, time.atMs - node.heardAtMs)) }}</td>
+          </tr>
+        </tbody>
+      </table>
+    </PagedRows>
+    <PagedRows v-slot="{ shown }" :rows="fittingLinks" :label="t('topology.links')">
+      <table>
+        <caption>{{ t('topology.links') }}</caption>
+        <thead><tr><th v-for="column of ['from', 'to', 'state', 'rtt', 'bytes', 'messages']" :key="column" scope="col" :class="{ figure: FIGURES.includes(column) }">{{ t(`topology.columns.${column}`) }}</th></tr></thead>
+        <tbody>
+          <tr v-for="link of shown" :key="`${link.from}>${link.to}`">
+            <th scope="row"><button type="button" @click="emit('selectLink', link.from, link.to)">{{ nameOf(link.from) }}</button></th>
+            <td>{{ nameOf(link.to) }}</td>
+            <td :class="link.state">{{ t(`drawing.linkState.${link.state}`) }}</td>
+            <td class="figure">{{ rttText(link.rttMs, locale) ?? '–' }}</td>
+            <td class="figure">{{ isUnknown(link.bytesPerSecond) ? '–' : `${format.bytes(link.bytesPerSecond)}/s` }}</td>
+            <td>{{ ratesOf(link).map((rate) => `${kindText(rate.kind, t)} ${format.number(rate.perSecond, rate.perSecond < 10 ? 1 : 0)}/s`).join(' · ') || '–' }}</td>
+          </tr>
+        </tbody>
+      </table>
+    </PagedRows>
   </div>
 </template>
 

@@ -17,6 +17,7 @@ import { useVitals, useVitalWords } from '../../composables/vitals/useVitals'
 const ROWS = [...['requests', 'flush', 'commit', 'pending', 'answer'].flatMap((id) => recentRows('p99').filter((row) => row.id === id)), DATABASE]
 /** Below two, so that even the shortest stretch has whole minutes: times with seconds would overlap. */
 const TICKS_MAX = 1.9
+const LINES_MAX = 12
 /** The charts of a cluster that is well and has no requests move on this often, once they have lines. */
 const IDLE_EVERY_MS = 15_000
 
@@ -29,7 +30,9 @@ const { moment } = useClusterMoment(props.clusterId)
 const derivation = useDerivation(props.clusterId)
 const openedAtMs = time.nowMs
 const isIdle = computed(() => time.nowMs - openedAtMs > IDLE_EVERY_MS && derivation.value?.need === 'well' && moment.value?.observations.every((said) => vitalOf(said, 'requests-per-second') === 0))
-const { range, failure, isLoading, cellsOf, whyNone, chartsOf } = useVitals(props.clusterId, shallowRef(ROWS), useTimeRange(SPANS_MIN[1] * 60_000, props.clusterId), () => (isIdle.value ? IDLE_EVERY_MS : 0))
+const { members, charted, range, failure, isLoading, cellsOf, whyNone, chartsOf } = useVitals(props.clusterId, shallowRef(ROWS), useTimeRange(SPANS_MIN[1] * 60_000, props.clusterId), {
+  everyMs: () => (isIdle.value ? IDLE_EVERY_MS : 0), linesMax: LINES_MAX,
+})
 const { marks } = useMarks(props.clusterId, range)
 const { forecast, text: forecastText } = useForecast(props.clusterId)
 
@@ -53,7 +56,7 @@ const tiles = computed(() => charts.value.map(({ row, ...chart }) => {
 </script>
 
 <template>
-  <section class="vitals" :aria-label="t('health.title')">
+  <section class="vitals" :class="{ some: charted.length < members.length }" :aria-label="t('health.title')">
     <div v-for="{ row, lines, ceiling, isEmpty, figure, note, reason, to, formatValue } of tiles" :key="row.id" class="tile">
       <RouterLink :to="to" :title="figure === null ? reason : note">
         <span class="title">{{ titleOf(row) }}</span>
@@ -69,6 +72,7 @@ const tiles = computed(() => charts.value.map(({ row, ...chart }) => {
         <TimeAxis :range="range" :ticks-max="TICKS_MAX" :locale="locale" />
       </template>
     </div>
+    <p v-if="charted.length < members.length" class="which none">{{ t('many.charted', { count: members.length, names: charted.map(({ name }) => name).join(', ') }) }}</p>
   </section>
 </template>
 
@@ -77,6 +81,8 @@ const tiles = computed(() => charts.value.map(({ row, ...chart }) => {
   display: grid; flex: none; grid-template-columns: repeat(6, minmax(112px, 1fr)); height: clamp(116px, 16vh, 180px); margin: 0 var(--space-4) var(--space-3); overflow: auto hidden;
   background: var(--surface-2); border: 1px solid var(--line); border-radius: var(--radius-m);
 }
+.some { position: relative; padding-bottom: 20px; }
+.which { position: absolute; inset: auto var(--space-3) 2px; white-space: nowrap; }
 .tile { display: grid; grid-template: auto minmax(0, 1fr) auto / minmax(0, 1fr); min-height: 0; padding: var(--space-2) var(--space-3) 2px; }
 .tile + .tile { border-left: 1px solid var(--line); }
 a { display: grid; grid-template: auto 24px / auto minmax(0, 1fr); column-gap: var(--space-2); align-items: baseline; color: var(--text-3); text-decoration: none; white-space: nowrap; }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { unknown, type GroupObservation, type NodeObservation, type Position } from '../../../../core/observation'
 import type { ClusterDerivation } from '../../../../core/observe/types'
-import { extraName, reignOf, saidBy } from './model'
+import { extraName, reignOf, saidBy, membersFitting } from './model'
 
 const none = unknown('not-reported')
 const at = (value: bigint): Position => ({ unit: 'entries', lineage: 'a', value })
@@ -36,4 +36,9 @@ it('takes a new epoch and a new leader for an election, and no leader for none',
 it('shows no raw key of an engine', () => {
   const named = (key: string): string => extraName(key, (each) => (each === 'stateTerm' ? 'Term' : null))
   expect(['raftStateTerm', 'walSyncCount', 'framesRefused.malformed'].map(named)).toEqual(['Term', 'Wal sync count', 'Frames refused: malformed'])
+})
+
+it('finds members by name, role or zone', () => {
+  const nodes = ['n13 Follower, rack 1', 'n1 Leader, rack 1', 'n2 Follower, rack 3'].map((description) => ({ name: description.split(' ')[0] ?? '', description }))
+  expect(['N1', 'rack 3', 'rack leader', 'n9'].map((text) => membersFitting(nodes, text).map(({ name }) => name))).toEqual([['n1', 'n13'], ['n2'], ['n1'], []])
 })

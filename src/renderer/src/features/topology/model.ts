@@ -2,6 +2,16 @@
 import { isUnknown, type GroupObservation, type Measured, type NodeObservation } from '../../../../core/observation'
 import { fenceText } from '../../composables/fence/fence'
 import type { ClusterDerivation } from '../../../../core/observe/types'
+import type { DrawingNode } from '../../ui/drawing/glyphs'
+
+/** The members whose description holds every word of `text`. A member of exactly this name comes first. */
+export function membersFitting<Node extends Pick<DrawingNode, 'name' | 'description'>>(nodes: readonly Node[], text: string): readonly Node[] {
+  const wanted = text.trim().toLowerCase()
+  const holding = (words: readonly string[]): Node[] => nodes.filter(({ description }) => words.every((word) => description.toLowerCase().includes(word)))
+  // "rack 3" means that rack, not each member with a 3 in its name.
+  const whole = holding([wanted])
+  return (whole.length > 0 ? whole : holding(wanted.split(/\s+/))).sort((one, other) => Number(other.name.toLowerCase() === wanted) - Number(one.name.toLowerCase() === wanted))
+}
 
 /** Who leads in which epoch, for the one pulse an election gives; null while nobody leads. */
 export function reignOf(derivation: ClusterDerivation): string | null {

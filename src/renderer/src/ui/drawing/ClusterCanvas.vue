@@ -1,16 +1,17 @@
 <script setup lang="ts">
 /** A large cluster on a canvas: glyphs by shape, links bundled between domains until one zooms in, broken links always shown. */
 import { computed, onBeforeUnmount, onMounted, ref, useTemplateRef, watch } from 'vue'
+import { bundleLinks } from './bundles'
 import { layoutOf, nextInDirection, nodeAt, type Layout } from './layout'
-import type { DrawingLink, DrawingNode } from './glyphs'
+import type { Wire, DrawingNode } from './glyphs'
 import { CELL, paint, readPalette, type Palette } from './paint'
 import { usePanZoom } from './panZoom'
 import { useRoom } from './room'
 import { useArrows } from './arrows'
 
 const props = withDefaults(
-  defineProps<{ label: string; nodes: readonly DrawingNode[]; links: readonly DrawingLink[]; selectedNode?: string | null }>(),
-  { selectedNode: null },
+  defineProps<{ label: string; nodes: readonly DrawingNode[]; links: readonly Wire[]; selectedNode?: string | null; found?: ReadonlySet<string> | null }>(),
+  { selectedNode: null, found: null },
 )
 const emit = defineEmits<{ select: [nodeId: string]; clear: []; menu: [nodeId: string]; backgroundMenu: [] }>()
 
@@ -29,6 +30,7 @@ const layout = computed(() => {
   return held.layout
 })
 const byId = computed(() => new Map(props.nodes.map((node) => [node.id, node])))
+const bundled = computed(() => bundleLinks(props.links, new Map(props.nodes.map((node) => [node.id, node.domain]))))
 const told = computed(() => byId.value.get(cursor.value ?? props.selectedNode ?? '')?.description ?? '')
 
 let palette: Palette | undefined
@@ -46,7 +48,7 @@ function draw(): void {
   if (canvas.value.width !== width * pixelRatio) canvas.value.width = width * pixelRatio
   if (canvas.value.height !== height * pixelRatio) canvas.value.height = height * pixelRatio
   paint(context, {
-    layout: layout.value, nodes: props.nodes, links: props.links, selected: props.selectedNode, cursor: cursor.value ?? hovered.value,
+    layout: layout.value, nodes: props.nodes, links: props.links, bundled: bundled.value, found: props.found, selected: props.selectedNode, cursor: hovered.value ?? cursor.value,
     scale: view.scale.value, offset: view.offset.value, width, height, pixelRatio,
   }, palette)
 }
@@ -54,7 +56,16 @@ function reset(): void {
   view.fit(layout.value.width, layout.value.height, room.value)
 }
 watch(layout, reset, { immediate: true })
-watch([() => props.nodes, () => props.links, () => props.selectedNode, view.scale, view.offset, room, cursor, hovered], repaint)
+watch([() => props.nodes, () => props.links, () => props.found, () => props.selectedNode, view.scale, view.offset, room, cursor, hovered], repaint)
+watch(() => props.selectedNode, (id) => (cursor.value = id ?? cursor.value))
+// The member that the keys stand on never leaves the picture.
+watch(cursor, (id) => {
+  hovered.value = null
+  const point = layout.value.points.get(id ?? '')
+  if (!point) return
+  const inward = (place: number, length: number): number => Math.min(length - CELL, Math.max(CELL, place)) - place
+  view.panBy(inward(point.x * view.scale.value + view.offset.value.x, room.value.width), inward(point.y * view.scale.value + view.offset.value.y, room.value.height))
+})
 
 let themes: MutationObserver | undefined
 onMounted(() => {

@@ -1,5 +1,5 @@
 /** Links of a large cluster, bundled by failure domain: what is whole is counted, what is broken is kept one by one. */
-import type { DrawingLink } from './glyphs'
+import type { Wire } from './glyphs'
 
 export interface Bundle {
   readonly fromDomain: string
@@ -11,12 +11,12 @@ export interface Bundle {
 export interface BundledLinks {
   readonly bundles: readonly Bundle[]
   /** Directed links that are down, drawn one by one. */
-  readonly broken: readonly DrawingLink[]
+  readonly broken: readonly Wire[]
 }
 
-export function bundleLinks(links: readonly DrawingLink[], domainOf: ReadonlyMap<string, string | undefined>): BundledLinks {
+export function bundleLinks(links: readonly Wire[], domainOf: ReadonlyMap<string, string | undefined>): BundledLinks {
   const bundles = new Map<string, { fromDomain: string; toDomain: string; links: number; down: number }>()
-  const broken: DrawingLink[] = []
+  const broken: Wire[] = []
   for (const link of links) {
     if (link.state === 'down') broken.push(link)
     const [a, b] = [domainOf.get(link.from), domainOf.get(link.to)]

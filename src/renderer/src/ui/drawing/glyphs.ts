@@ -37,6 +37,9 @@ export interface DrawingLink {
   readonly description: string
 }
 
+/** What a canvas draws of a link. */
+export type Wire = Pick<DrawingLink, 'from' | 'to' | 'state'>
+
 /** A message under way between two members. */
 export interface DrawingMessage {
   readonly key: string

@@ -1,7 +1,7 @@
 /** Paints a large cluster on a canvas: one path per kind of line and glyph, so that a thousand members cost little. */
 import { EPOCH_HUES, epochVariable } from '../epoch'
-import { bundleLinks } from './bundles'
-import type { DrawingLink, DrawingNode, Glyph } from './glyphs'
+import type { BundledLinks } from './bundles'
+import type { Wire, DrawingNode, Glyph } from './glyphs'
 import type { Layout, Point } from './layout'
 
 export interface Palette {
@@ -24,7 +24,10 @@ export interface Palette {
 export interface Picture {
   readonly layout: Layout
   readonly nodes: readonly DrawingNode[]
-  readonly links: readonly DrawingLink[]
+  readonly links: readonly Wire[]
+  readonly bundled: BundledLinks
+  /** The members that a search has found; the others are pale. Null without a search. */
+  readonly found: ReadonlySet<string> | null
   readonly selected: string | null
   readonly cursor: string | null
   readonly scale: number
@@ -43,6 +46,8 @@ const NAMES_FROM_SCALE = 1.5
 const LINKS_FROM_SCALE = 1.3
 /** Bundles lie under the members and must not hide them. */
 const BUNDLE_ALPHA = 0.5
+/** Up to this many found members get a ring each. */
+const RINGED_MAX = 20
 
 export function readPalette(element: Element): Palette {
   const style = getComputedStyle(element)
@@ -83,7 +88,7 @@ function paintRegions(context: CanvasRenderingContext2D, { layout, scale }: Pict
   }
 }
 
-function strokeLinks(context: CanvasRenderingContext2D, links: Iterable<DrawingLink>, points: ReadonlyMap<string, Point>, half: boolean): void {
+function strokeLinks(context: CanvasRenderingContext2D, links: Iterable<Wire>, points: ReadonlyMap<string, Point>, half: boolean): void {
   context.beginPath()
   for (const link of links) {
     const [from, to] = [points.get(link.from), points.get(link.to)]
@@ -96,9 +101,8 @@ function strokeLinks(context: CanvasRenderingContext2D, links: Iterable<DrawingL
 }
 
 function paintLinks(context: CanvasRenderingContext2D, picture: Picture, palette: Palette): void {
-  const { layout, links, scale, selected } = picture
+  const { layout, links, bundled, scale, selected } = picture
   const { points } = layout
-  const bundled = bundleLinks(links, new Map(picture.nodes.map((node) => [node.id, node.domain])))
   const centres = new Map(layout.regions.map((region) => [region.domain, centreOf(region.nodeIds, points)]))
   context.lineCap = 'butt'
   if (layout.regions.length > 1 && scale < LINKS_FROM_SCALE) {
@@ -163,12 +167,12 @@ function trace(context: CanvasRenderingContext2D, glyph: Glyph, { x, y }: Point)
   }
 }
 
-function paintNodes(context: CanvasRenderingContext2D, { layout, nodes, selected, cursor, scale }: Picture, palette: Palette): void {
+function paintNodes(context: CanvasRenderingContext2D, { layout, nodes, found, selected, cursor, scale }: Picture, palette: Palette): void {
   const batches = new Map<string, { readonly fill: string; readonly stroke: string; readonly places: [Glyph, Point][] }>()
   for (const node of nodes) {
     const point = layout.points.get(node.id)
     if (!point) continue
-    const [fill, stroke] = coloursOf(node, palette)
+    const [fill, stroke] = found?.has(node.id) === false ? [palette.region, palette.line] : coloursOf(node, palette)
     const batch = batches.get(fill + stroke) ?? { fill, stroke, places: [] }
     batch.places.push([node.glyph, point])
     batches.set(fill + stroke, batch)
@@ -194,7 +198,7 @@ function paintNodes(context: CanvasRenderingContext2D, { layout, nodes, selected
     context.lineTo(point.x + 4, point.y - 4)
   }
   context.stroke()
-  for (const id of [selected, cursor]) {
+  for (const id of [selected, cursor, ...(found !== null && found.size <= RINGED_MAX ? found : [])]) {
     const point = id === null ? undefined : layout.points.get(id)
     if (!point) continue
     context.strokeStyle = palette.focus
@@ -217,13 +221,18 @@ function paintNames(context: CanvasRenderingContext2D, picture: Picture, palette
   const { layout, scale, offset } = picture
   context.textAlign = 'center'
   context.fillStyle = palette.text
-  context.font = `${11 / Math.max(1, scale / NAMES_FROM_SCALE)}px ${palette.font}`
+  context.font = `${12 / scale}px ${palette.font}`
+  context.strokeStyle = palette.ground
+  context.lineWidth = 5 / scale
+  context.lineJoin = 'round'
   for (const node of picture.nodes) {
     const point = layout.points.get(node.id)
     if (!point) continue
     if (scale < NAMES_FROM_SCALE && node.id !== picture.selected && node.id !== picture.cursor) continue
     const [x, y] = [point.x * scale + offset.x, point.y * scale + offset.y]
     if (x < -40 || y < -40 || x > picture.width + 40 || y > picture.height + 40) continue
-    context.fillText(node.name, point.x, point.y + DOT + 4 + 9 / Math.max(1, scale / NAMES_FROM_SCALE))
+    const below = point.y + DOT + (scale < NAMES_FROM_SCALE ? 17 : 12) / scale
+    if (scale < NAMES_FROM_SCALE) context.strokeText(node.name, point.x, below)
+    context.fillText(node.name, point.x, below)
   }
 }

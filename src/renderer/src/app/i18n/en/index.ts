@@ -6,6 +6,7 @@ import conflicts from './conflicts'
 import failures from './failures'
 import hosts from './hosts'
 import incidents from './incidents'
+import many from './many'
 import member from './member'
 import cockpit from './cockpit'
 import compare from './compare'
@@ -18,4 +19,4 @@ import shell from './shell'
 import simulator from './simulator'
 import vitals from './vitals'
 
-export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, conflicts, failures, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }
+export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, conflicts, failures, many, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }

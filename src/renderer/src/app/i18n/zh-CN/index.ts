@@ -4,6 +4,7 @@ import conflicts from './conflicts'
 import failures from './failures'
 import hosts from './hosts'
 import incidents from './incidents'
+import many from './many'
 import member from './member'
 import cockpit from './cockpit'
 import compare from './compare'
@@ -17,4 +18,4 @@ import simulator from './simulator'
 import ui from './ui'
 import vitals from './vitals'
 
-export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, conflicts, failures, sentences: CHINESE.sentences }
+export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, conflicts, failures, many, sentences: CHINESE.sentences }

@@ -1,0 +1,70 @@
+import { createPinia, disposePinia } from 'pinia'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { createApp } from 'vue'
+import type { NodeObservation } from '../../../../core/observation'
+import { createConsoleClient } from '../../../../wire/client'
+import { createFakeConsole } from '../../bridge/fake/serve'
+import { provideConsole } from '../connection/console'
+import { useTime } from '../time/time'
+import { useMoments } from './moments'
+import { OBSERVATIONS_KEPT_MAX, Shelf } from './shelf'
+
+async function open() {
+  vi.useFakeTimers()
+  const fake = createFakeConsole('fleet', false)
+  const client = createConsoleClient(fake.connector)
+  const pinia = createPinia()
+  provideConsole(createApp({}).use(pinia), client)
+  const [moments, time] = [useMoments(pinia), useTime(pinia)]
+  onTestFinished(() => {
+    disposePinia(pinia)
+    client.close()
+    vi.restoreAllMocks()
+    vi.useRealTimers()
+  })
+  const pass = async (ms: number): Promise<void> => {
+    for (let passed = 0; passed < ms; passed += 100) {
+      fake.tick()
+      await vi.advanceTimersByTimeAsync(100)
+    }
+  }
+  await pass(100)
+  return { client, moments, time, pass }
+}
+
+it('figures wait for the clock, and longer in a hidden page, but a killed member is shown at once', async () => {
+  const { client, moments, pass } = await open()
+  const ageMs = (): number => Date.now() - (moments.liveMoment('orders')?.atMs ?? 0)
+  await pass(500)
+  expect(ageMs()).toBe(600)
+  await pass(500)
+  expect(ageMs()).toBe(200)
+  vi.spyOn(document, 'hidden', 'get').mockReturnValue(true)
+  document.dispatchEvent(new Event('visibilitychange'))
+  await pass(2_000)
+  expect(ageMs()).toBe(2_100)
+  await client.call('sandbox.node', { clusterId: 'orders', nodeId: 'n5', action: 'kill' })
+  await pass(100)
+  expect(moments.derivationOf('orders').value?.margin.canLose).toBe(1)
+})
+
+it('the time bar fetches a stretch for a page, a moment for a row, and nothing out of sight before it rests', async () => {
+  const { client, moments, time, pass } = await open()
+  const { calls } = vi.spyOn(client, 'call').mock
+  const fetched = (): string[] => calls.splice(0).flatMap(([, input]) => ('changesMax' in input ? [`${input.clusterId} ${input.toMs - input.fromMs}`] : []))
+  moments.sights.add({ clusterId: 'local', as: 'page' }).add({ clusterId: 'orders', as: 'row' })
+  time.step(-600_000)
+  await pass(200)
+  expect(fetched()).toEqual(['local 120000', 'orders 0'])
+  expect(['local', 'orders', 'billing'].map((id) => moments.statusOf(id).value)).toEqual(['ready', 'ready', 'loading'])
+  await pass(1_000)
+  expect(fetched()).toEqual(['sessions 0', 'billing 0'])
+  expect(moments.derivationOf('billing').value?.state).toBe('quorate')
+})
+
+it('the recordings of all clusters share one bound, and the oldest leave', () => {
+  const shelf = new Shelf()
+  const changes = Array.from<NodeObservation>({ length: OBSERVATIONS_KEPT_MAX / 4 - 1 })
+  for (const [fromMs, clusterId] of ['a', 'b', 'b', 'c', 'c', 'c'].entries()) shelf.add(clusterId, { fromMs, untilMs: fromMs, changes, checkpoints: [] })
+  expect(['a', 'b', 'c'].map((id) => shelf.of(id).map(({ fromMs }) => fromMs))).toEqual([[0], [2], [4, 5]])
+})

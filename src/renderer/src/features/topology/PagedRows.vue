@@ -1,0 +1,35 @@
+<script setup lang="ts" generic="Row">
+/** A long list, a page at a time. */
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useFormat } from '../../composables'
+import { Button } from '../../ui'
+
+const props = defineProps<{ rows: readonly Row[]; label: string }>()
+/** A list of up to `wholeMax` rows is not divided: all links of nine members fit. */
+const ROWS = { page: 20, wholeMax: 72 } as const
+const { t } = useI18n()
+const format = useFormat()
+const wanted = ref(0)
+const pages = computed(() => (props.rows.length <= ROWS.wholeMax ? 1 : Math.ceil(props.rows.length / ROWS.page)))
+const page = computed(() => Math.min(wanted.value, pages.value - 1))
+const from = computed(() => page.value * ROWS.page)
+const shown = computed(() => (pages.value === 1 ? props.rows : props.rows.slice(from.value, from.value + ROWS.page)))
+const turn = (by: number): void => void (wanted.value = (page.value + by + pages.value) % pages.value)
+</script>
+
+<template>
+  <div class="paged">
+    <div v-if="pages > 1" class="pages" role="group" :aria-label="label">
+      <span class="faint tabular" role="status">{{ t('many.rows', { from: format.number(from + 1), to: format.number(from + shown.length), count: format.number(rows.length) }) }}</span>
+      <Button size="s" @press="turn(-1)">{{ t('many.previous') }}</Button>
+      <Button size="s" @press="turn(1)">{{ t('many.next') }}</Button>
+    </div>
+    <slot :shown="shown" />
+  </div>
+</template>
+
+<style scoped>
+.paged { position: relative; }
+.pages { position: absolute; top: -4px; right: 0; display: flex; align-items: center; gap: var(--space-2); }
+</style>
