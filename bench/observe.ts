@@ -33,7 +33,7 @@ function said(index: number, atMs: number): NodeObservation {
 }
 
 const expected = names.map((id) => ({ id, name: id, endpoint: id, voter: true }))
-const tookMs: Record<'arrive' | 'derive' | 'events' | 'remember' | 'compare', number[]> = { arrive: [], derive: [], events: [], remember: [], compare: [] }
+const tookMs: Record<'arrive' | 'derive' | 'events' | 'remember' | 'compare' | 'copy', number[]> = { arrive: [], derive: [], events: [], remember: [], compare: [], copy: [] }
 const timed = <Value>(step: keyof typeof tookMs, work: () => Value): Value => {
   const start = process.cpuUsage()
   const value = work()
@@ -52,6 +52,7 @@ for (let round = 1; round <= Number(options.rounds); round++) {
   const derivation = timed('derive', () => derive(moment, atMs, undefined, earlier))
   earlier = timed('remember', () => remember(earlier, moment))
   timed('compare', () => diff(shown, derivation))
+  timed('copy', () => structuredClone(moment))
   shown = derivation
 }
 const median = (values: readonly number[]): number => Number((values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0).toFixed(1))

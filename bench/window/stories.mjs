@@ -1,0 +1,99 @@
+// What is done to the page, and the budget of each figure.
+import { setTimeout as sleep } from 'node:timers/promises'
+import { percentile, rounded, sum, traced, tracedWithKeys } from './measure.mjs'
+
+const SETTLE_MS = 4_000
+const WATCH_MS = 10_000
+const EVENTS = 100_000
+const DRAG = { stops: 24, movesBetween: 6 }
+
+const beside = (value, budget) => ({ value, budget, met: value <= budget })
+const keys = ({ keyToPaintMs }) => ({ keyToPaintP95Ms: beside(keyToPaintMs, 100) })
+const stamp = (page, name) => page.evaluate((text) => console.timeStamp(text), name)
+const painted = (page) => page.evaluate(() => new Promise((resolve) => globalThis.requestAnimationFrame(() => setTimeout(resolve))))
+/** Cheaper for the page than a locator, whose script would be counted. */
+const until = (page, selector) => page.evaluate(async (wanted) => {
+  const endMs = performance.now() + 60_000
+  while (!globalThis.document.querySelector(wanted)) {
+    if (performance.now() > endMs) throw new Error(`The page never showed ${wanted}.`)
+    await new Promise((resolve) => setTimeout(resolve, 20))
+  }
+}, selector)
+
+async function overview(page, open) {
+  await open('hundred', '/')
+  await page.locator('tr.row.well').first().focus()
+  await sleep(SETTLE_MS)
+  const trace = await tracedWithKeys(page, ['ArrowDown'], () => sleep(WATCH_MS))
+  // A machine that is too busy for two rounds a second must not look thrifty.
+  return { roundsPerSecond: trace.roundsPerSecond, cpuPercent: beside(rounded(trace.cpuPercent * Math.max(1, 2 / trace.roundsPerSecond)), 25), longestTaskMs: beside(trace.longestTaskMs, 50), ...keys(trace) }
+}
+
+/** The drawing is dragged about, so that every frame paints it, while all members go on answering. */
+async function topology(page, open) {
+  await open('thousand', '/settings')
+  await until(page, 'nav a.cluster.well, nav a.cluster[aria-label*=","]')
+  await sleep(SETTLE_MS)
+  const first = await traced(page, async () => {
+    await page.evaluate(() => (globalThis.location.hash = '#/clusters/large/topology'))
+    await until(page, '.stage canvas[width]')
+    await painted(page)
+  })
+  await sleep(SETTLE_MS)
+  await page.mouse.move(500, 400)
+  await page.mouse.down()
+  const trace = await tracedWithKeys(page, ['ArrowRight', 'ArrowDown'], async () => {
+    for (let i = 0, endMs = Date.now() + WATCH_MS; Date.now() < endMs; i++) await page.mouse.move(500 + 40 * Math.sin(i / 9), 400)
+  })
+  const frames = trace.scriptByFrame
+  return {
+    roundsPerSecond: trace.roundsPerSecond, firstDrawingMs: beside(rounded(first.spans('begin', 'end')[0]), 500), scriptPerFrameMs: beside(rounded(sum(frames) / frames.length), 8),
+    frames: { count: frames.length, medianMs: percentile(frames, 0.5), p95Ms: percentile(frames, 0.95), longestMs: percentile(frames, 1) }, longestTaskMs: trace.longestTaskMs, ...keys(trace),
+  }
+}
+
+/** Each frame shows other rows than the one before. */
+async function events(page, open) {
+  await open('chronicle', '/clusters/local/events')
+  await page.locator('.scroller').focus()
+  await sleep(SETTLE_MS)
+  let reached = 0
+  const trace = await tracedWithKeys(page, ['PageDown'], async () => {
+    reached = await page.locator('.scroller').evaluate(async (list) => {
+      while (list.querySelector('.end') || list.scrollTop + list.clientHeight < list.scrollHeight - 1) {
+        list.scrollTop += 15_000
+        await new Promise((resolve) => globalThis.requestAnimationFrame(resolve))
+      }
+      return Number(list.querySelector('li:last-child').ariaPosInSet)
+    })
+  })
+  return { rowsReached: { value: reached, atLeast: EVENTS, met: reached >= EVENTS }, longestTaskMs: beside(trace.longestTaskMs, 50), ...keys(trace) }
+}
+
+/** An answer is whole when every row in sight shows the moment under the pointer. */
+async function timeBar(page, open) {
+  await open('hundred', '/')
+  await page.locator('.time-bar').getByRole('combobox').click()
+  await page.getByRole('option', { name: '1 d', exact: true }).click()
+  await sleep(SETTLE_MS)
+  const { x, y, width, height } = await page.locator('.track').boundingBox()
+  const session = await page.context().newCDPSession(page)
+  const moveTo = (stop, steps) => page.mouse.move(x + width * 0.99 * (1 - stop / DRAG.stops), y + height - 4, { steps })
+  const heaps = []
+  await moveTo(0, 1)
+  await page.mouse.down()
+  const trace = await tracedWithKeys(page, ['Shift'], async () => {
+    for (let stop = 1; stop <= DRAG.stops; stop++) {
+      await moveTo(stop - 1 / DRAG.movesBetween, DRAG.movesBetween - 1)
+      await stamp(page, 'moved')
+      await moveTo(stop, 1)
+      await until(page, '.shell:has(.time-bar.at) tbody:not(:has([aria-busy=true]))')
+      await stamp(page, 'answered')
+      heaps.push((await session.send('Runtime.getHeapUsage')).usedSize / 1e6)
+    }
+  })
+  const answers = trace.spans('moved', 'answered')
+  return { answerP95Ms: beside(percentile(answers, 0.95), 100), answerMedianMs: percentile(answers, 0.5), heapMegabytes: beside(percentile(heaps, 1), 200), longestTaskMs: trace.longestTaskMs, ...keys(trace) }
+}
+
+export const STORIES = { overview, topology, events, timeBar }
