@@ -4,7 +4,6 @@ import type { MachineEvent } from '../core/machine'
 import type { MemberClaim } from '../core/observation'
 import type { Driver } from '../runtime/driver'
 import { DamagedRead } from '../runtime/wal'
-import { CountedMachine } from './application'
 import { Checks } from './checks'
 import { configurationGroupOf, type Decisions } from './configuration'
 import { SimulatedDisk } from './disk'
@@ -15,6 +14,7 @@ import { SimulatedNode } from './node'
 import { openDriver } from './open-driver'
 import { Phases } from './phases'
 import { Post } from './post'
+import { Rests } from './rests'
 import { States } from './states'
 import type { FaultKind, SimulationPlan } from './plan'
 import type { AdaptedProtocol, Adapter } from './protocols'
@@ -50,6 +50,7 @@ export class Cluster {
   readonly founders: readonly MemberClaim[]
   readonly twins: Twins
   readonly configuration: Decisions | null
+  readonly rests: Rests | null
   readonly listeners: Listener[] = []
   readonly #byId = new Map<string, SimulatedNode>()
   readonly checks = new Checks(this)
@@ -80,6 +81,7 @@ export class Cluster {
     for (const [index, id] of this.ids.entries()) this.#byId.set(id, this.#makeNode(id, index, 0))
     this.twins = new Twins(plan, (id) => this.#makeNode(id, this.ids.indexOf(id), 1))
     this.configuration = configurationGroupOf(this)
+    this.rests = plan.rest ? new Rests(this, plan.rest) : null
     this.#post = new Post(this, queue, trace)
     this.#busy = this.node('n1')
   }
@@ -181,18 +183,14 @@ export class Cluster {
     const recovered = node.disk.start()
     if (!recovered.ok) return this.#rotten(node, recovered.error.message)
     const { incarnation } = node
-    const application = new CountedMachine(
-      { sessionsMax: this.plan.workload.sessionsMax, onUndone: this.plan.options.tentative === true ? () => { this.trace.did('tentative-undone') } : null },
-      (order, command, reply, hash) => { this.#states.applied(node, order, command, reply, hash) },
-      (order) => { this.#states.restored(node, application, order) },
-      () => { this.#states.snapshotTaken(node) },
-    )
+    const application = this.#states.newApplication(node)
     const opened = openDriver(this, node, application, recovered.value, (event) => { if (node.incarnation === incarnation) this.#event(node, event) })
     if (!opened.ok) return this.#rotten(node, opened.error.message)
     node.isUp = true
     node.driver = opened.value
     node.machine = opened.value.machine
     node.application = application
+    this.rests?.started(node)
     this.configuration?.started(node)
     this.trace.hash.number(node.index + 1_000)
     if (isFirst) this.#started.push(node)
@@ -225,6 +223,7 @@ export class Cluster {
     this.trace.counts.crashes++
     this.trace.hash.number(node.index + 2_000)
     this.phases.gone(node.id)
+    this.rests?.hint(node.id)
     this.trace.tell({ kind: 'crash', atMs: this.nowMs, node: node.id, why })
   }
 
@@ -272,6 +271,7 @@ export class Cluster {
       node.missedTicks++
       return
     }
+    if (this.rests?.tick(node) === false) return
     this.trace.hash.number(node.index)
     node.driver?.tick()
     // A tick that brings nothing about changes nothing that an invariant speaks of.

@@ -9,6 +9,7 @@ import type { Decisions } from './configuration'
 import type { SimulatedNode } from './node'
 import type { SimulationPlan } from './plan'
 import type { AdaptedProtocol } from './protocols'
+import type { Rests } from './rests'
 import { streamOf } from './streams'
 import type { Trace } from './trace'
 
@@ -21,6 +22,7 @@ interface Around {
   readonly founders: readonly MemberClaim[]
   readonly configuration: Decisions | null
   readonly trace: Trace
+  readonly rests: Rests | null
   readonly nowMs: number
   send(node: SimulatedNode, to: string, bytes: Uint8Array, kind: string): void
   restored(node: SimulatedNode, index: number): void
@@ -46,6 +48,7 @@ export function openDriver(
     onRestored: (index) => { cluster.restored(node, index) },
     requestFlush: () => { if (node.incarnation === incarnation) node.isFlushDue = true },
     onEvent,
+    onBusy: plan.rest && (() => { cluster.rests?.busy(node) }),
     onReconfigure: (request) => { cluster.configuration?.propose(node, request) },
     ...(plan.workload.sessionsPerLevel !== undefined && { levels: { lineage: () => 'simulated', nowMs: () => cluster.nowMs } }),
     onStopped: () => {

@@ -255,9 +255,18 @@ export const FAULT_KINDS: readonly FaultKind[] = [
 /** What plans can aim at; profiles.ts says how. */
 export const PROFILES = [
   'mixed', 'elections', 'snapshots', 'membership', 'disk', 'reads', 'leases', 'levels', 'timeouts', 'cunning',
-  'byzantine', 'calm', 'options', 'tentative', 'transfers', 'changes', 'moments', 'conflicts', 'splits', 'joins', 'groups',
+  'byzantine', 'calm', 'options', 'tentative', 'transfers', 'changes', 'moments', 'conflicts', 'splits', 'joins', 'groups', 'rests',
 ] as const
 export type Profile = (typeof PROFILES)[number]
+
+/** Members rest, and get hints that a peer is gone. */
+export interface RestPlan {
+  /** Clients ask for `askMs`, keep still for `stillMs`, and so on until the faults end. */
+  readonly askMs: number
+  readonly stillMs: number
+  /** On average. */
+  readonly falseHintEveryMs: number
+}
 
 export interface SimulationPlan {
   readonly version: typeof PLAN_VERSION
@@ -282,6 +291,7 @@ export interface SimulationPlan {
   readonly meter?: MeterPlan
   readonly options: ProtocolPlan
   readonly store?: StorePlan
+  readonly rest?: RestPlan
   readonly configuration?: ConfigurationPlan
   readonly byzantine: readonly ByzantinePlan[]
   /** Ordered by `atMs`. */

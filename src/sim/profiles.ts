@@ -6,7 +6,7 @@ import type { Random } from '../core/base'
 import type { ProtocolName } from '../core/machine'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../core/protocols'
 import { CONFIGURED } from './configuration/settings'
-import { conflictSettings, cunningSettings, leaseSettings, levelSettings, splitSettings, timeoutSettings } from './draw/conditions'
+import { conflictSettings, cunningSettings, leaseSettings, levelSettings, restSettings, splitSettings, timeoutSettings } from './draw/conditions'
 import type { SceneName } from './draw/scenes'
 import { PROFILES, type DrawnSettings, type FaultKind, type Phase, type PlanOverrides, type Profile, type Trigger } from './plan'
 
@@ -127,6 +127,10 @@ const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
     faults: { 'crash': 5, 'partition': 4, 'clog': 2, 'disk-stall': 2, 'reordering': 1 }, scenes: ['upsetJoin'], sceneShare: 0.6,
   },
   groups: { protocols: CONFIGURED, weight: 2, isNightly: true, nodes: FEW, spares: [0, 2], faults: MIXED, scenes: ['longSplit', 'upsetJoin', 'darkAfterCommit'] },
+  rests: {
+    protocols: ONE_HONEST_LOG, weight: 0, isNightly: true, isReading: true, nodes: FEW, settings: restSettings,
+    faults: { 'crash': 6, 'pause': 5, 'partition': 6, 'transfer-leadership': 1, 'loss': 1, 'delay': 1 },
+  },
   transfers: { isNightly: true, nodes: FEW, spares: [0, 1, 1], aims: ['state-transfer'] },
   changes: { protocols: ['raft', 'paxos', ...CONFIGURED], isNightly: true, nodes: FEW, spares: [1, 2, 3], aims: ['reconfiguration'] },
   moments: { isNightly: true, nodes: FEW, spares: [0, 1, 1], aims: ['idle', 'election', 'snapshot', 'reconfiguration', 'state-transfer'] },

@@ -1,11 +1,13 @@
 /** Watches the state machines of all nodes: what they apply, the snapshots they take and are given. */
-import type { CountedMachine } from './application'
+import { CountedMachine } from './application'
 import type { Judged } from './checks'
 import { SOURCES, type Ledger } from './ledger'
 import type { SimulatedNode } from './node'
 import type { Phases } from './phases'
+import type { SimulationPlan } from './plan'
 
 interface Applying extends Judged {
+  readonly plan: SimulationPlan
   readonly ledger: Ledger
   readonly phases: Phases
   readonly describeCommand: (command: Uint8Array) => string
@@ -19,6 +21,18 @@ export class States {
 
   constructor(cluster: Applying) {
     this.#cluster = cluster
+  }
+
+  /** The state machine of a new process of `node`. */
+  newApplication(node: SimulatedNode): CountedMachine {
+    const { plan, trace } = this.#cluster
+    const application: CountedMachine = new CountedMachine(
+      { sessionsMax: plan.workload.sessionsMax, onUndone: plan.options.tentative === true ? () => { trace.did('tentative-undone') } : null },
+      (order, command, reply, hash) => { this.applied(node, order, command, reply, hash) },
+      (order) => { this.restored(node, application, order) },
+      () => { this.snapshotTaken(node) },
+    )
+    return application
   }
 
   applied(node: SimulatedNode, order: number, command: Uint8Array, reply: Uint8Array, hash: () => string): void {

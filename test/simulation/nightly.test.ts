@@ -34,7 +34,7 @@ describe('the nightly list', () => {
     expect(deeds.filter((deed) => !possibleDeeds('raft').includes(deed))).toEqual(['view-change', 'misbehaviour-proved', 'equivocation', 'tentative-reply', 'tentative-undone'])
     expect(deeds.filter((deed) => !possibleDeeds('paxos').includes(deed))).toEqual(['truncation', 'view-change', 'misbehaviour-proved', 'equivocation', 'tentative-reply', 'tentative-undone'])
     expect(deeds.filter((deed) => !possibleDeeds('pbft').includes(deed))).toEqual(
-      ['member-added', 'member-removed', 'config-change', 'truncation', 'lease-read', 'index-read', 'follower-read'],
+      ['member-added', 'member-removed', 'config-change', 'truncation', 'lease-read', 'index-read', 'follower-read', 'rest', 'true-hint', 'false-hint'],
     )
   })
 })

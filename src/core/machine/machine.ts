@@ -233,6 +233,10 @@ export interface ProtocolMachine {
   control(token: number, control: Control): void
   /** The configuration group holds this, or once held it. */
   told?(configuration: Uint8Array): void
+  /** A hint that the process of this member has ended, so that nobody need wait for its timeout. The hint may be wrong, late or repeated. */
+  gone?(memberId: string): void
+  /** True: the ticks of all members may slow down while nothing happens. Never where ticks measure a lease. */
+  readonly mayRest?: boolean
   /** The write is queued and its records will lie here, in order. Called before `persisted`. */
   located(completion: unknown, locations: readonly RecordLocation[]): void
   /** The write and all before it are durable. */

@@ -4,7 +4,7 @@
  * a leader is found under partial connectivity too (quorum loss, constrained election, chained links). A member campaigns only where a
  * quorum trusts no leader, so that one who cannot hear a good leader does not depose it.
  */
-import { EPOCH_END } from '../machine'
+import { EPOCH_END, ticksUntilTurn } from '../machine'
 import { campaign, stepDown } from './phase-one'
 import type { Reign } from './reign'
 import type { PaxosState } from './state'
@@ -41,6 +41,16 @@ export function tickElection(state: PaxosState): void {
   election.wasTrusting = trusting
   election.heartbeatElapsed++
   if (election.isHeartbeatDue || election.heartbeatElapsed >= state.config.timing.heartbeatTicks) sendHeartbeats(state)
+}
+
+/** A follower stops trusting a leader that is said to be gone, and its timer ends at its turn. It still campaigns only if a quorum trusts no leader. */
+export function memberGone(state: PaxosState, memberId: string): void {
+  const { election } = state
+  if (state.reign || memberId !== election.leaderId || state.options.reads === 'lease') return
+  const order = (state.window[0]?.quorum.voters ?? []).filter((id) => id !== memberId).sort()
+  state.setLeader(null, 0)
+  election.sinceTick = state.ticks + ticksUntilTurn(order, state.id) - election.timeoutTicks
+  sendHeartbeats(state)
 }
 
 /** Who reported slots as chosen may be gone: others report what they accepted in them to the next ballot. */

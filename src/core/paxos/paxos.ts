@@ -15,7 +15,7 @@ import type {
 } from '../machine'
 import type { GroupObservation, MemberClaim } from '../observation'
 import type { Ballot } from './ballot'
-import { isTrusting, sendHeartbeats, tickElection } from './ballot-election'
+import { isTrusting, memberGone, sendHeartbeats, tickElection } from './ballot-election'
 import type { Configuration, ConfigurationHistory } from './configuration'
 import { decodeSnapshotMeta, encodeSnapshotMeta } from './configuration-codec'
 import { describe, leaderIdOf } from './describe'
@@ -81,6 +81,14 @@ export class PaxosMachine implements ProtocolMachine {
     } else if (state.proposals.hasPlaced && state.ticks - state.reignEndedTick >= SETTLE_TIMEOUTS * state.config.timing.electionTicks) {
       state.proposals.forget(Number.MAX_SAFE_INTEGER, 'leadership-lost')
     }
+  }
+
+  gone(memberId: string): void {
+    memberGone(this.#state, memberId)
+  }
+
+  get mayRest(): boolean {
+    return this.#state.options.reads !== 'lease'
   }
 
   receive(from: string, bytes: Uint8Array): string | null {

@@ -1,6 +1,6 @@
 /** Elections: pre-vote, votes and the lease that keeps a healthy leader from being deposed (thesis, sections 4.2.3 and 9.6). */
 import { present } from '../base'
-import { EPOCH_END } from '../machine'
+import { EPOCH_END, ticksUntilTurn, TURN_TICKS } from '../machine'
 import { memberOf } from './configuration'
 import type { VoteRequest, VoteResponse } from './messages'
 import type { RaftState } from './state'
@@ -15,6 +15,29 @@ export function mayCampaign(state: RaftState): boolean {
   if (self?.kind === 'voter') return true
   const { previous } = log.configurations
   return placed.index > log.committed && previous !== null && memberOf(previous.configuration, state.id)?.kind === 'voter'
+}
+
+/** A follower stops trusting a leader that is said to be gone. If the others still hear that leader, the pre-vote fails and nothing changes. */
+export function memberGone(state: RaftState, memberId: string): void {
+  if (state.role !== 'follower' || memberId !== state.leaderId || state.config.options.reads === 'lease') return
+  const voters = state.members.filter(({ id, kind }) => kind === 'voter' && id !== memberId).map(({ id }) => id)
+  state.setLeader(null)
+  state.resetTimers()
+  state.succession = { order: voters.sort().sort((one, other) => state.priorityOf(other) - state.priorityOf(one)), sinceTick: state.ticks }
+}
+
+/** The turns go round for one election timeout: a voter ignores a request that comes before its own hint. */
+export function isOwnTurn({ succession, ticks, id, config }: RaftState): boolean {
+  if (succession === null) return false
+  const { order, sinceTick } = succession
+  return ticks - sinceTick < config.electionTicks && (ticks - sinceTick) % (order.length * TURN_TICKS) === ticksUntilTurn(order, id)
+}
+
+/** A member that would vote for another one gives up its turns. Of two that ask at once, the later in the order withdraws. */
+function giveWay(state: RaftState, to: string): void {
+  const order = state.succession?.order
+  if (order !== undefined && order.indexOf(to) < order.indexOf(state.id)) state.becomeFollower(state.term, null, `${to} stands first`)
+  state.succession = null
 }
 
 export function campaign(state: RaftState): void {
@@ -86,6 +109,7 @@ export function receiveVoteRequest(state: RaftState, from: string, request: Vote
       state.electionElapsed = 0
       state.vote = from
     }
+    giveWay(state, from)
     state.sendDurable(from, { kind: response, term: request.term, granted: true })
   } else {
     state.sendDurable(from, { kind: response, term: state.term, granted: false })

@@ -83,6 +83,14 @@ export class RaftMachine implements ProtocolMachine {
     this.#lose(this.#tokens.expire(this.#raft.ticks - SETTLE_TIMEOUTS * this.#config.timing.electionTicks), TIMED_OUT)
   }
 
+  gone(memberId: string): void {
+    this.#raft.step({ kind: 'gone', memberId })
+  }
+
+  get mayRest(): boolean {
+    return !this.#raft.isLeased
+  }
+
   receive(from: string, bytes: Uint8Array): string | null {
     const message = decodeMessage(bytes)
     if (message === null) return null

@@ -14,7 +14,7 @@ import type { GroupObservation, MemberClaim } from '../observation'
 import { toClaims } from './configuration'
 import { encodeSnapshotMeta } from './configuration-codec'
 import { describe } from './describe'
-import { campaign, checkQuorum, mayCampaign, ownVoteDurable, receiveVoteRequest, receiveVoteResponse } from './election'
+import { campaign, checkQuorum, isOwnTurn, mayCampaign, memberGone, ownVoteDurable, receiveVoteRequest, receiveVoteResponse } from './election'
 import { receiveAppend, receiveHeartbeat } from './follower'
 import { forceMembers } from './force-members'
 import { forward, receiveProposeRequest, receiveProposeResponse } from './forwarding'
@@ -68,6 +68,10 @@ export class Raft {
     return this.#state.leaderId
   }
 
+  get isLeased(): boolean {
+    return this.#state.config.options.reads === 'lease'
+  }
+
   /** Since its start. */
   get ticks(): number {
     return this.#state.ticks
@@ -103,6 +107,7 @@ export class Raft {
   step(input: RaftInput): void {
     switch (input.kind) {
       case 'tick': return this.#tick()
+      case 'gone': return memberGone(this.#state, input.memberId)
       case 'message': return this.#receive(input.from, input.message)
       case 'persisted': return this.#persisted(input.completion)
       case 'applied': return this.#state.log.appliedTo(input.index)
@@ -215,7 +220,7 @@ export class Raft {
       // The check may have deposed it.
       if ((state.role as RaftRole) === 'leader') tickLeader(state)
     } else {
-      if (state.electionElapsed >= state.electionTimeoutTicks && mayCampaign(state)) campaign(state)
+      if ((state.electionElapsed >= state.electionTimeoutTicks || isOwnTurn(state)) && mayCampaign(state)) campaign(state)
       tickAsked(state)
       if (state.transfer !== null) tickTransfer(state)
     }

@@ -73,6 +73,8 @@ export class RaftState {
   electionElapsed = 0
   heartbeatElapsed = 0
   electionTimeoutTicks = 0
+  /** The leader is said to be gone, and voters stand in this order. Null once there is a leader or a new term. */
+  succession: { readonly order: readonly string[]; readonly sinceTick: number } | null = null
   readonly votes = new Map<string, boolean>()
   /** This candidacy was asked for by the leader before. */
   isTransferCandidate = false
@@ -281,6 +283,7 @@ export class RaftState {
     if (this.role === 'leader') this.#leaveOffice()
     this.#dropAsked('leadership-lost')
     this.votes.clear()
+    this.succession = null
     this.isTransferCandidate = false
     this.uncommittedBytes = 0
     this.resetTimers()
@@ -313,6 +316,7 @@ export class RaftState {
   setLeader(leaderId: string | null): void {
     if (this.leaderId === leaderId) return
     this.leaderId = leaderId
+    this.succession = null
     this.#dropAsked('leadership-lost')
     if (leaderId !== null && this.transfer?.isSteppedDown === true) {
       this.endTransfer(leaderId === this.transfer.target ? { kind: 'done' } : { kind: 'unknown', why: 'leadership-lost' })

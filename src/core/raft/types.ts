@@ -85,6 +85,7 @@ export interface Effects {
 
 export type RaftInput =
   | { readonly kind: 'tick' }
+  | { readonly kind: 'gone'; readonly memberId: string }
   | { readonly kind: 'message'; readonly from: string; readonly message: Message }
   | { readonly kind: 'persisted'; readonly completion: WriteCompletion }
   | { readonly kind: 'applied'; readonly index: number }

@@ -1,12 +1,15 @@
 /** The groups of one process. Each has a driver and a log of its own; they share the transport and the ticks (ADR 22). */
 import { present } from '../../core/base'
-import { ALARM_CODES, type Alarm, type GroupObservation } from '../../core/observation'
+import { ALARM_CODES, type Alarm, type GroupObservation, type MemberClaim } from '../../core/observation'
 import type { Driver } from '../driver'
 import type { Wal } from '../wal'
 import { AGENT_PROCESS_LIMITS } from './limits'
 
 /** The numbers by which frames name their group. */
 export const GROUP = { data: 0, configuration: 1 } as const
+
+/** In place of a group's number: the frame says whether its sender may rest. */
+export const REST_FRAMES = 127
 
 export interface Group {
   readonly driver: Driver
@@ -54,6 +57,15 @@ export class Groups {
 
   tick(): void {
     for (const { runner } of this.running.values()) runner.tick()
+  }
+
+  gone(memberId: string): void {
+    for (const { driver } of this.running.values()) driver.gone(memberId)
+  }
+
+  /** Of all groups; a member may come twice. */
+  get members(): readonly MemberClaim[] {
+    return this.all.flatMap(({ driver }) => driver.machine.members)
   }
 
   stop(): void {

@@ -9,6 +9,8 @@ export const AGENT_PROCESS_LIMITS = {
   changedIntervalMs: 50,
   /** Message rates are taken over at least this long. */
   rateWindowMs: 400,
+  /** In a rest a window must still hold messages of every kind. */
+  restingRateWindowMs: 5_000,
   /** Vitals are taken over at least this long: two of the usual polls. */
   vitalsWindowMs: 900,
   /** A flush that has not ended after this long hangs. */

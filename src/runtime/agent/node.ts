@@ -5,7 +5,7 @@ import type { Alarm } from '../../core/observation'
 import { PROTOCOLS } from '../../core/protocols'
 import { openSessions, ReplicatedMachine, Revocable, type StateMachine } from '../../core/statemachine'
 import { type AgentFailureCode, type Behaviour, type FromAgent, type GroupControl, type LinkRule, type NodeStart, type PeerAddress } from '../../contract/agent'
-import type { Driver, DriverOptions } from '../driver'
+import { Rest, type Driver, type DriverOptions } from '../driver'
 import type { Log } from '../ports'
 import { ownCommand } from '../signer'
 import { TcpTransport } from '../tcp'
@@ -14,7 +14,7 @@ import type { OpenFailureCode } from '../wal'
 import { Accusations } from './accusations'
 import { allAddresses } from './addresses'
 import { DiskWatch } from './disk-watch'
-import { GROUP, Groups } from './groups'
+import { GROUP, Groups, REST_FRAMES } from './groups'
 import { toldBy } from './lies'
 import { AGENT_PROCESS_LIMITS } from './limits'
 import { closeLogs, openLogs, type Logs } from './logs'
@@ -107,6 +107,7 @@ interface Parts {
 interface Assembled {
   readonly groups: Groups
   readonly ticker: Ticker
+  readonly rest: Rest
   readonly transport: TcpTransport
   readonly meter: VitalsMeter
   readonly accusations: Accusations
@@ -126,14 +127,19 @@ function assemble({ start, credentials, chosen, logs, groups, host, log }: Parts
   let addresses: readonly PeerAddress[] = told
   const accusations = new Accusations(nowMs, start.proofs)
   const losses: Alarm[] = []
-  const ticker = tickerOf(start, () => { groups.tick() })
+  let peerIds: readonly string[] = []
+  const { ticker, rest } = clockOf(start, groups, () => transport, () => peerIds)
   const onTime = forInput(start, ticker, () => driver)
   const transport: TcpTransport = new TcpTransport({
     credentials, protocol: start.protocol, clientsMustKnow: PROTOCOLS[start.protocol].mayLie, listen: start.listen,
     members: addresses, nowMs, random: Math.random, log,
+    onGone: (peerId) => {
+      rest.wake()
+      groups.gone(peerId)
+    },
     onFrame: (from, frame, group) => {
       onTime()
-      groups.receive(from, frame, group)
+      if (group !== REST_FRAMES || !rest.receive(from, frame)) groups.receive(from, frame, group)
     },
     onClient: (connection) => (!logs.has(GROUP.data) ? turnAway(connection) : serveClient(connection, {
       driver: onTime, meter, look: (query) => driver.state.query(query), addressOf: (nodeId) => addresses.find((each) => each.nodeId === nodeId), told: (reply) => toldBy(behaviour, reply),
@@ -141,7 +147,8 @@ function assemble({ start, credentials, chosen, logs, groups, host, log }: Parts
     })),
   })
   const readdress = (): void => {
-    addresses = allAddresses(told, groups.all.flatMap((each) => each.driver.machine.members))
+    addresses = allAddresses(told, groups.members)
+    peerIds = addresses.map(({ nodeId }) => nodeId).filter((id) => id !== start.nodeId)
     transport.setMembers(addresses)
   }
   const changed = rateLimited(() => { host.send({ kind: 'changed' }) })
@@ -157,7 +164,7 @@ function assemble({ start, credentials, chosen, logs, groups, host, log }: Parts
   }
   const stateMachine = stateMachineOf(start, chosen)
   const opened = openGroups(groups, {
-    start, logs, transport, data: { protocol: chosen.protocol, stateMachine, ...levelsOf(start, host) }, onEvent,
+    start, logs, transport, data: { protocol: chosen.protocol, stateMachine, ...levelsOf(start, host) }, onEvent, onBusy: () => { rest.wake() },
     onStopped: (failure) => {
       groups.stop()
       transport.flush()
@@ -169,7 +176,7 @@ function assemble({ start, credentials, chosen, logs, groups, host, log }: Parts
   const meter = new VitalsMeter({ wal, certificateEndsAtMs: Date.parse(credentials.certificate.validTo), nowMs })
   readdress()
   return ok({
-    groups, ticker, transport, meter, stateMachine, accusations, losses, clients: () => clients, recoveredEntries: driver.status().lastIndex,
+    groups, ticker, rest, transport, meter, stateMachine, accusations, losses, clients: () => clients, recoveredEntries: driver.status().lastIndex,
     behave: (next) => {
       behaviour = next
       chosen.behave(next)
@@ -194,6 +201,26 @@ function stateMachineOf({ options }: NodeStart, { commands }: ChosenProtocol): S
   return commands === undefined ? bare : new SignedCommands(bare)
 }
 
+/** The ticks of all groups, which slow down in a rest. */
+function clockOf(start: NodeStart, groups: Groups, transport: () => TcpTransport, peerIds: () => readonly string[]): Pick<Assembled, 'ticker' | 'rest'> {
+  const ticker = tickerOf(start, () => {
+    // Over a link that the Lab disturbs, members could not wake each other in time.
+    if (transport().hasRules) rest.wake()
+    rest.tick()
+    groups.tick()
+  })
+  const rest: Rest = new Rest({
+    timing: start.timing, nowMs, peerIds,
+    send: (to, frame) => { transport().of(REST_FRAMES).send(to, frame) },
+    onGone: (peerId) => { groups.gone(peerId) },
+    onChange: () => {
+      ticker.setTickMs(rest.tickMs)
+      transport().setResting(rest.isResting)
+    },
+  })
+  return { ticker, rest }
+}
+
 /** A lease is as good as the clock that it is measured by: with leases the ticks that a pause swallowed are made up for. */
 function tickerOf({ timing, options }: NodeStart, tick: () => void): Ticker {
   const { ticksAtOnceMax, ticksAtOnceMaxLeased } = AGENT_PROCESS_LIMITS
@@ -210,20 +237,24 @@ function forInput({ options }: NodeStart, ticker: Ticker, driver: () => Driver):
 }
 
 function run(start: NodeStart, node: Assembled, port: number, send: NodeHost['send']): RunningNode {
-  const { groups, ticker, transport, meter, stateMachine, accusations, losses, clients, behave, setAddresses, recoveredEntries } = node
+  const { groups, ticker, rest, transport, meter, stateMachine, accusations, losses, clients, behave, setAddresses, recoveredEntries } = node
   const { driver } = groups.main
   const disk = new DiskWatch(start.directory)
   const expiry = new SessionExpiry({ driver, sessions: () => openSessions(stateMachine), wrap: start.keys?.clientKey === undefined ? (command) => command : ownCommand, nowMs })
   const observer = new Observer({
     clusterId: start.clusterId, nodeId: start.nodeId, endpoint: `${start.listen.host}:${port}`,
-    groups, transport, meter, clients, alarms: () => [...disk.alarms(), ...losses, ...accusations.alarms()], nowMs, send,
+    groups, rest, transport, meter, clients, alarms: () => [...disk.alarms(), ...losses, ...accusations.alarms()], nowMs, send,
   })
   ticker.start()
   expiry.start()
   return {
     port, recoveredEntries, behave, setAddresses,
     observe: (id) => { observer.answer(id) },
-    setRules: (rules) => { transport.setRules(rules) },
+    setRules: (rules) => {
+      // First, so that the others still hear of it.
+      rest.wake()
+      transport.setRules(rules)
+    },
     trust: (nodeId) => { accusations.trust(nodeId) },
     control: ({ control, group }, done) => {
       const asked = groups.get(GROUP[group ?? 'data'])
@@ -231,6 +262,7 @@ function run(start: NodeStart, node: Assembled, port: number, send: NodeHost['se
       else done({ kind: 'not-leader', leaderId: null })
     },
     stop: (stopped) => {
+      rest.wake()
       ticker.stop()
       expiry.stop()
       disk.close()

@@ -2,7 +2,7 @@
 import type { FromAgent } from '../../contract/agent'
 import { EPOCH_END } from '../../core/machine'
 import { unknown, type Alarm, type LinkObservation, type NodeObservation } from '../../core/observation'
-import type { PeerTraffic } from '../driver'
+import type { PeerTraffic, Rest } from '../driver'
 import type { TcpTransport } from '../tcp'
 import { GROUP, type Groups } from './groups'
 import { AGENT_PROCESS_LIMITS } from './limits'
@@ -14,6 +14,7 @@ export interface Observed {
   readonly nodeId: string
   readonly endpoint: string
   readonly groups: Groups
+  readonly rest: Pick<Rest, 'isResting'>
   readonly transport: TcpTransport
   readonly meter: VitalsMeter
   readonly alarms: () => readonly Alarm[]
@@ -80,7 +81,7 @@ export class Observer {
   private count(): void {
     const now = this.observed.nowMs()
     const seconds = (now - this.countedAtMs) / 1000
-    if (seconds * 1000 < AGENT_PROCESS_LIMITS.rateWindowMs) return
+    if (seconds * 1000 < (this.observed.rest.isResting ? AGENT_PROCESS_LIMITS.restingRateWindowMs : AGENT_PROCESS_LIMITS.rateWindowMs)) return
     const rates = new Map<string, Counts>()
     const counts = new Map<string, Counts>()
     for (const [peerId, { sent }] of Object.entries(this.observed.groups.main.driver.statistics().peers)) {
@@ -113,6 +114,7 @@ export class Observer {
       proposalsWaiting: proposals.waiting,
       readsWaiting: reads.waiting,
       clients: clients(),
+      resting: this.observed.rest.isResting,
       // Connections whose other end did not prove that it belongs to the cluster.
       strangersRefused: this.observed.transport.strangers,
       ...(groups.get(GROUP.data) && { appliedHash: stateHash }),

@@ -11,7 +11,7 @@ import { GROUP, type Groups } from './groups'
 import type { Logs } from './logs'
 import { claimOf, forcedMembersOf, limitsOf } from './protocol'
 
-interface Parts extends Pick<DriverOptions, 'onStopped'> {
+interface Parts extends Pick<DriverOptions, 'onStopped' | 'onBusy'> {
   readonly onEvent: (event: MachineEvent, group: number) => void
   readonly start: NodeStart
   readonly logs: Logs

@@ -26,10 +26,11 @@ import { DRIVER_LIMITS, type DriverLimits } from './limits'
 import { Proposals } from './proposals'
 import { Reads } from './reads'
 import { recover } from './recovery'
+import { isIdle } from './rest'
 import type { SnapshotStore } from './snapshot-store'
 import { Snapshots } from './snapshots'
 import { StoreRequests } from './store-requests'
-import { Traffic } from './traffic'
+import { GroupTraffic } from './traffic'
 import type { DriverOptions, DriverStatistics, DriverStatus, OnTentative, ProposalOutcome, ReadOutcome, StateStep } from './types'
 import { Writes } from './writes'
 
@@ -47,7 +48,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   /** Null unless the machine is a store. */
   readonly #requests: StoreRequests | null
   readonly #controls = new Controls()
-  readonly #traffic = new Map<string, Traffic>()
+  readonly #traffic: GroupTraffic
   readonly #writes = new Writes()
   readonly #ahead: Ahead
   readonly #snapshots: Snapshots
@@ -79,7 +80,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     this.#ahead = new Ahead(stateMachine)
     this.machine = machine
     this.#appliedIndex = store.latest()?.index ?? 0
-    this.#levels = new Levels(options, machine, this.#reads, () => this.#appliedIndex)
+    this.#levels = new Levels(options, machine, this.#reads, () => this.#appliedIndex, () => ++this.#token)
     this.#requests = 'request' in machine ? new StoreRequests(machine, this.#proposals, this.#reads, this.#levels.lineage) : null
     this.#snapshots = new Snapshots({
       machine, stateMachine, store, limits,
@@ -87,7 +88,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
       release: (location) => { storage.release(location) },
       installed: (head) => { this.#installed(head) },
     })
-    for (const { id } of members) if (id !== nodeId) this.#traffic.set(id, new Traffic())
+    this.#traffic = new GroupTraffic(nodeId, members, machine)
     if (machine.hasEffects) this.#requestFlush()
   }
 
@@ -96,14 +97,14 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     if (this.#isStopped) return
     this.machine.tick()
     this.#reads.tick()
-    this.#levels.tick(() => ++this.#token)
+    this.#levels.tick()
     this.#requestFlush()
   }
 
   /** A frame arrived. The driver keeps views of it: the caller must not reuse its memory. */
   receive(from: string, frame: Uint8Array): void {
     if (this.#isStopped) return
-    const traffic = this.#trafficWith(from)
+    const traffic = this.#traffic.with(from)
     if (traffic === null) this.#strangers++
     // A stranger too: the members that this node knows of may be out of date, and the machine knows what it may take from whom.
     const kind = this.machine.receive(from, frame)
@@ -173,6 +174,12 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     this.#requestFlush()
   }
 
+  /** Passes on a hint that the process of a member has ended. */
+  gone(memberId: string): void {
+    this.machine.gone?.(memberId)
+    this.#requestFlush()
+  }
+
   /** Ends the turn: persists, sends and applies all that the inputs since the last flush brought about. */
   flush(): void {
     this.#isFlushRequested = false
@@ -182,6 +189,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
       this.machine.propose(commands, tokens)
     }
     const effects = this.machine.drain()
+    if (this.#options.onBusy && (this.#proposals.waiting + this.#reads.waiting + this.#controls.waiting > 0 || !isIdle(this.machine, effects))) this.#options.onBusy()
     if (effects.persist) this.#persist(effects.persist)
     // Storage may fail at once.
     if (this.#hasStopped()) return
@@ -195,7 +203,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     const hasMoreSteps = this.#steps.length > 0
     if (effects.tentative && !hasMoreSteps && !this.#hasStopped()) this.#executeAhead(effects.tentative)
     for (const event of effects.events) {
-      if (event.kind === 'misbehaviour' && event.refusal !== undefined) this.#trafficWith(event.nodeId)?.refused(event.refusal)
+      if (event.kind === 'misbehaviour' && event.refusal !== undefined) this.#traffic.with(event.nodeId)?.refused(event.refusal)
       this.#options.onEvent?.(event)
     }
     // Entries to apply and replies come in chunks, so that messages are looked at in between.
@@ -225,7 +233,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
       entriesApplied: this.#entriesApplied,
       tentative: { confirmed: this.#ahead.confirmed, undone: this.#ahead.undone },
       appends: this.#appends,
-      peers: Object.fromEntries([...this.#traffic].map(([id, traffic]) => [id, traffic.snapshot()])),
+      peers: this.#traffic.snapshot(),
       strangers: this.#strangers,
       snapshots: this.#snapshots.statistics(),
       stopped: this.#failure,
@@ -253,16 +261,6 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     if (this.#isFlushRequested) return
     this.#isFlushRequested = true
     this.#options.requestFlush()
-  }
-
-  /** Null for one who is no member as far as this node knows. */
-  #trafficWith(id: string): Traffic | null {
-    const found = this.#traffic.get(id)
-    if (found !== undefined) return found
-    if (id === this.#options.nodeId || !this.machine.members.some((member) => member.id === id)) return null
-    const traffic = new Traffic()
-    this.#traffic.set(id, traffic)
-    return traffic
   }
 
   #persist(persist: Persist): void {
@@ -299,7 +297,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
 
   #send(frames: readonly Frame[]): void {
     for (const { to, kind, bytes } of frames) {
-      this.#trafficWith(to)?.sent(kind, bytes.length)
+      this.#traffic.with(to)?.sent(kind, bytes.length)
       this.#options.transport.send(to, bytes, kind)
     }
   }

@@ -2,7 +2,10 @@
  * How old the state of this member may be. A word of the leader proves little: the word may be late, and the leader may be deposed. So the member
  * makes a linearizable read of its own now and then. Once it has applied the index of that read, it holds all that was acknowledged before the read began.
  */
-import type { Effects } from '../../core/machine'
+import type { Effects, Timing } from '../../core/machine'
+
+/** Election timeouts between two reads. */
+const EVERY_TIMEOUTS = 2
 
 interface OwnRead {
   readonly token: number
@@ -13,28 +16,48 @@ interface OwnRead {
 
 export class Freshness {
   readonly #nowMs: () => number
-  readonly #everyTicks: number
+  readonly #timing: Timing
+  readonly #beginRead: () => number | null
+  /** Ticks for which answers still wait for the read under way. */
+  #awaitedTicks = 0
   #ticksLeft = 0
   #read: OwnRead | null = null
   /** Null until the first read has ended. */
   #freshAtMs: number | null = null
 
-  constructor(nowMs: () => number, everyTicks: number) {
+  /** `beginRead` returns the token of a new read; null if the machine refuses it. */
+  constructor(nowMs: () => number, timing: Timing, beginRead: () => number | null) {
     this.#nowMs = nowMs
-    this.#everyTicks = everyTicks
+    this.#timing = timing
+    this.#beginRead = beginRead
   }
 
   ageMs(): number | null {
     return this.#freshAtMs === null ? null : this.#nowMs() - this.#freshAtMs
   }
 
-  /** `beginRead` returns the token of a new read; null if the machine refuses it. */
-  tick(beginRead: () => number | null): void {
-    if (--this.#ticksLeft > 0 || this.#read !== null) return
-    const token = beginRead()
+  get isAwaited(): boolean {
+    return this.#read !== null && this.#awaitedTicks > 0
+  }
+
+  tick(): void {
+    this.#awaitedTicks--
+    if (--this.#ticksLeft <= 0 && this.#read === null) this.#begin()
+  }
+
+  /** In a rest the reads are seconds apart. So the first answer after it waits for a new read, for at most one heartbeat. */
+  renewIfOld(): void {
+    const { tickMs, electionTicks, heartbeatTicks } = this.#timing
+    if (this.#read !== null || (this.ageMs() ?? 0) <= (EVERY_TIMEOUTS + 1) * electionTicks * tickMs) return
+    this.#awaitedTicks = heartbeatTicks
+    this.#begin()
+  }
+
+  #begin(): void {
+    const token = this.#beginRead()
     if (token === null) return
     this.#read = { token, begunMs: this.#nowMs(), index: null }
-    this.#ticksLeft = this.#everyTicks
+    this.#ticksLeft = EVERY_TIMEOUTS * this.#timing.electionTicks
   }
 
   endTurn({ safeReads, droppedReads }: Pick<Effects, 'safeReads' | 'droppedReads'>, appliedIndex: number): void {

@@ -7,9 +7,6 @@ import { Freshness } from './freshness'
 import type { Reads } from './reads'
 import type { DriverOptions, ProposalOutcome, ReadOutcome } from './types'
 
-/** Election timeouts between two reads that a member makes to know its age. */
-const FRESHNESS_TIMEOUTS = 2
-
 interface Behind {
   readonly token: number
   readonly index: number
@@ -27,13 +24,16 @@ export class Levels {
   #behind: Behind[] = []
   #ticks = 0
 
-  constructor({ groupId, levels, timing }: Pick<DriverOptions, 'groupId' | 'levels' | 'timing'>, machine: ProtocolMachine, reads: Reads, appliedIndex: () => number) {
+  constructor({ groupId, levels, timing }: Pick<DriverOptions, 'groupId' | 'levels' | 'timing'>, machine: ProtocolMachine, reads: Reads, appliedIndex: () => number, newToken: () => number) {
     this.#appliedIndex = appliedIndex
     this.lineage = levels?.lineage ?? (() => groupId)
     this.#machine = machine
     this.#reads = reads
     this.#waitTicks = timing.electionTicks
-    this.#freshness = levels === undefined ? null : new Freshness(levels.nowMs, FRESHNESS_TIMEOUTS * timing.electionTicks)
+    this.#freshness = levels === undefined ? null : new Freshness(levels.nowMs, timing, () => {
+      const token = newToken()
+      return machine.read(token, true).kind === 'waiting' ? token : null
+    })
   }
 
   /** Returns why this member can never meet the demand; null if it may. */
@@ -58,21 +58,19 @@ export class Levels {
     const why = this.refusalOf(demand)
     if (why !== null) return { kind: 'unmet', why }
     if (level === 'strong') return this.#machine.read(token, true)
+    this.#freshness?.renewIfOld()
     this.#behind.push({ token, index: after !== null && 'index' in after ? after.index : 0, untilTick: this.#ticks + this.#waitTicks })
     return { kind: 'waiting' }
   }
 
-  tick(newToken: () => number): void {
+  tick(): void {
     this.#ticks++
-    this.#freshness?.tick(() => {
-      const token = newToken()
-      return this.#machine.read(token, true).kind === 'waiting' ? token : null
-    })
+    this.#freshness?.tick()
   }
 
   endTurn(effects: Effects): void {
     this.#freshness?.endTurn(effects, this.#appliedIndex())
-    if (this.#behind.length === 0) return
+    if (this.#behind.length === 0 || this.#freshness?.isAwaited === true) return
     const behind = this.#behind
     this.#behind = []
     for (const read of behind) {

@@ -1,8 +1,34 @@
-/** Counts of what passes between this node and one peer. */
-import type { FrameRefusal } from '../../core/machine'
+/** Counts of what passes between this node and its peers. */
+import type { FrameRefusal, ProtocolMachine } from '../../core/machine'
 import type { PeerTraffic } from './types'
 
-export class Traffic {
+export class GroupTraffic {
+  readonly #peers = new Map<string, Traffic>()
+  readonly #nodeId: string
+  readonly #machine: ProtocolMachine
+
+  constructor(nodeId: string, founders: ProtocolMachine['members'], machine: ProtocolMachine) {
+    this.#nodeId = nodeId
+    this.#machine = machine
+    for (const { id } of founders) if (id !== nodeId) this.#peers.set(id, new Traffic())
+  }
+
+  /** Null if `id` is no member as far as this node knows. */
+  with(id: string): Traffic | null {
+    const found = this.#peers.get(id)
+    if (found !== undefined) return found
+    if (id === this.#nodeId || !this.#machine.members.some((member) => member.id === id)) return null
+    const traffic = new Traffic()
+    this.#peers.set(id, traffic)
+    return traffic
+  }
+
+  snapshot(): Record<string, PeerTraffic> {
+    return Object.fromEntries([...this.#peers].map(([id, traffic]) => [id, traffic.snapshot()]))
+  }
+}
+
+class Traffic {
   readonly #sent = new Map<string, number>()
   readonly #received = new Map<string, number>()
   #bytesSent = 0

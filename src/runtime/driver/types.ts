@@ -31,6 +31,8 @@ export interface DriverOptions<Machine extends ProtocolMachine = ProtocolMachine
   readonly requestFlush: () => void
   /** Role, term, leader or members changed, or another member broke the protocol. */
   readonly onEvent?: (event: MachineEvent) => void
+  /** Called in each turn that is a reason not to rest. */
+  readonly onBusy?: (() => void) | undefined
   /** Takes the machine's requests to the configuration group. `Driver.told` brings the answers. */
   readonly onReconfigure?: (request: Reconfiguration) => void
   /** A command was applied and gave this reply; for observers. Called in the order of the log, before the proposer hears of it. */

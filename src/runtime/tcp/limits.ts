@@ -17,8 +17,9 @@ export const TCP_LIMITS = {
   unreadTimeoutMs: 20_000,
   clientsMax: 1024,
   probeIntervalMs: 200,
-  /** A link whose probes are unanswered for this long counts as not connected. */
-  probeTimeoutMs: 1_000,
+  restingProbeIntervalMs: 2_000,
+  /** A link counts as not connected this long after the first probe without an answer. */
+  probeTimeoutMs: 800,
   /**
    * A connection on which nothing is answered for this long is given up and dialled anew. Long, since a link rule may delay
    * answers by seconds; a peer that restarted resets the old connection by itself.

@@ -23,6 +23,7 @@ type State = 'down' | 'dialling' | 'up' | 'closed'
 export interface LinkHost extends Pick<TcpOptions, 'credentials' | 'protocol' | 'nowMs' | 'random' | 'log'> {
   readonly markDirty: (outbox: Outbox) => void
   readonly heard: (peerId: string) => void
+  readonly portClosed: (peerId: string) => void
 }
 
 export class Link {
@@ -35,8 +36,10 @@ export class Link {
   private outbox: Outbox | null = null
   private redialMs: number = TCP_LIMITS.redialMsMin
   private redialTimer: NodeJS.Timeout | null = null
+  private dialledMs = 0
   private rttMs: number | null = null
-  private answeredMs = 0
+  /** When the first probe since the last answer was sent; infinite if none was. */
+  private askedMs = Infinity
   private lastHeardMs: number | null = null
   private lastRefusal = ''
 
@@ -83,6 +86,7 @@ export class Link {
     if (this.redialTimer) clearTimeout(this.redialTimer)
     this.redialTimer = null
     this.state = 'dialling'
+    this.dialledMs = this.host.nowMs()
     const { credentials, protocol } = this.host
     const connection = dialMember({
       credentials, protocol, member: this.peer, timeoutMs: TCP_LIMITS.dialTimeoutMs, frameBytesMax: TCP_LIMITS.frameBytesMax,
@@ -92,6 +96,7 @@ export class Link {
         if (refusal && reason !== this.lastRefusal) this.host.log.warn(`${this.peer.host}:${this.peer.port} is not node ${this.peer.nodeId} of this cluster: ${reason}.`)
         if (refusal) this.lastRefusal = reason
         if (this.connection === connection) this.down()
+        if (connection.isPortClosed && this.lastHeardMs !== null) this.host.portClosed(this.peer.nodeId)
       },
     })
     this.connection = connection
@@ -101,7 +106,8 @@ export class Link {
   probe(): void {
     if (this.outbox === null) return
     const now = this.host.nowMs()
-    if (now - this.answeredMs > TCP_LIMITS.deadAfterMs) {
+    this.askedMs = Math.min(this.askedMs, now)
+    if (now - this.askedMs > TCP_LIMITS.deadAfterMs) {
       this.connection?.end('nothing was answered any more')
       return
     }
@@ -110,7 +116,7 @@ export class Link {
 
   statistics(): LinkStatistics {
     const now = this.host.nowMs()
-    const connected = this.state === 'up' && now - this.answeredMs <= TCP_LIMITS.probeTimeoutMs
+    const connected = this.state === 'up' && now - this.askedMs <= TCP_LIMITS.probeTimeoutMs
     return {
       peerId: this.peer.nodeId,
       connected,
@@ -133,7 +139,7 @@ export class Link {
     this.state = 'up'
     this.redialMs = TCP_LIMITS.redialMsMin
     this.rttMs = null
-    this.answeredMs = this.host.nowMs()
+    this.askedMs = Infinity
     this.outbox = outbox
     this.probe()
   }
@@ -147,7 +153,7 @@ export class Link {
     if (!reader.finished || measuredMs < -1 || measuredMs > TCP_LIMITS.deadAfterMs * 2) return
     const rttMs = Math.max(0, measuredMs)
     this.rttMs = this.rttMs === null ? rttMs : this.rttMs + RTT_GAIN * (rttMs - this.rttMs)
-    this.answeredMs = now
+    this.askedMs = Infinity
     this.host.heard(this.peer.nodeId)
   }
 
@@ -156,6 +162,8 @@ export class Link {
     this.outbox = null
     this.rttMs = null
     if (this.state === 'closed') return
+    // A new connection tells at once whether the peer is gone.
+    if (this.state === 'up' && this.host.nowMs() - this.dialledMs >= TCP_LIMITS.redialMsMin) return this.dial()
     this.state = 'down'
     assert(this.redialTimer === null, 'one pause at a time')
     const pauseMs = this.redialMs * (0.5 + this.host.random())

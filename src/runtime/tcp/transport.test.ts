@@ -94,6 +94,19 @@ test('a peer that went and came back is dialled again', async () => {
   await vi.waitFor(() => { expect(again.received).toEqual(['n1:hello']) })
 })
 
+test('a peer is gone when its port is closed, not before it has started or when a connection breaks', async () => {
+  const all = await members(2)
+  const gone: string[] = []
+  const one = await node('n1', all, { onGone: (peerId) => gone.push(peerId) })
+  const two = await node('n2', all)
+  await connected(one, 'n2')
+  two.transport.setMembers([])
+  await vi.waitFor(() => { expect(one.warnings).not.toEqual([]) }, 30_000)
+  expect(gone).toEqual([])
+  await new Promise<void>((resolve) => { two.transport.close(resolve) })
+  await vi.waitFor(() => { expect(gone).toContain('n2') }, 30_000)
+})
+
 test('a connection of another node, protocol or kind is refused with the reason', async () => {
   const all = await members(2)
   await node('n1', all)

@@ -25,7 +25,11 @@ export class TcpTransport implements Transport {
     this.options = options
     this.clients = new Clients(options.log)
     const markDirty = (outbox: Outbox): void => { this.dirtied(outbox) }
-    this.linkHost = { ...options, markDirty, heard: (peerId) => { this.links.get(peerId)?.heardFrom() } }
+    this.linkHost = {
+      ...options, markDirty, heard: (peerId) => { this.links.get(peerId)?.heardFrom() },
+      // While the peer's own connection stands, it lives, or its last frames are still to be read.
+      portClosed: (peerId) => { if (!this.peers.has(peerId)) options.onGone?.(peerId) },
+    }
     this.setMembers(options.members)
     const inbound: InboundHost = {
       ...options,
@@ -43,8 +47,18 @@ export class TcpTransport implements Transport {
     const listening = await this.entrance.listen(host, port)
     if (!listening.ok) return listening
     for (const link of this.links.values()) link.dial()
-    this.probeTimer = setInterval(() => { for (const link of this.links.values()) link.probe() }, TCP_LIMITS.probeIntervalMs)
+    this.setResting(false)
     return listening
+  }
+
+  /** Resting members measure their round trips less often. */
+  setResting(isResting: boolean): void {
+    if (this.probeTimer) clearInterval(this.probeTimer)
+    this.probeTimer = setInterval(() => { for (const link of this.links.values()) link.probe() }, isResting ? TCP_LIMITS.restingProbeIntervalMs : TCP_LIMITS.probeIntervalMs)
+  }
+
+  get hasRules(): boolean {
+    return this.rules.length > 0
   }
 
   /** Connections that ended without proof of who was there, since the start. */

@@ -49,5 +49,7 @@ export interface TcpOptions {
   readonly log: Log
   /** A frame from a peer, for one of the groups. Views of it may be kept. */
   readonly onFrame: (from: string, frame: Uint8Array, group: number) => void
+  /** A peer's connections have ended and a new one is refused: its process is probably gone. Called for each refusal. */
+  readonly onGone?: (peerId: string) => void
   readonly onClient: (connection: ClientConnection) => ClientHandlers
 }

@@ -28,6 +28,8 @@ export interface DialOptions {
 }
 
 export interface Dialled {
+  /** The member's host has answered that nothing listens on the port. */
+  readonly isPortClosed: boolean
   end(reason: string): void
 }
 
@@ -38,6 +40,7 @@ export function dialMember(options: DialOptions): Dialled {
 }
 
 class Dial implements Dialled {
+  isPortClosed = false
   readonly #options: DialOptions
   readonly #reader = new FrameReader(TRUST_LIMITS.proofBytesMax)
   readonly #patience: NodeJS.Timeout
@@ -109,6 +112,7 @@ class Dial implements Dialled {
       // What the system says of a connection has a code like ECONNRESET. All else is what TLS says of the other end.
       refusal = error.code === 'EPROTO' || !/^E[A-Z]+$/.test(error.code ?? '')
       reason = refusal ? NO_MEMBER : error.message
+      this.isPortClosed = error.code === 'ECONNREFUSED'
     })
     socket.on('close', () => { this.end(reason, refusal) })
   }

@@ -11,13 +11,12 @@ export class UnfinishedFrames {
   readonly #nowMs: () => number
   /** The oldest first. */
   readonly #held = new Map<Socket, Held>()
-  readonly #timer: NodeJS.Timeout
+  /** Runs only while frames are held. */
+  #timer: NodeJS.Timeout | undefined
   #bytes = 0
 
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs
-    this.#timer = setInterval(() => { this.#endLate() }, TRUST_LIMITS.sweepIntervalMs)
-    this.#timer.unref()
   }
 
   /** The frame that comes on this connection now; null: none has begun. */
@@ -27,6 +26,7 @@ export class UnfinishedFrames {
     this.#held.delete(socket)
     this.#bytes += (frame?.length ?? 0) - (before?.length ?? 0)
     if (frame !== null) this.#held.set(socket, { frame, sinceMs: this.#nowMs() })
+    this.#timer ??= setInterval(() => { this.#endLate() }, TRUST_LIMITS.sweepIntervalMs).unref()
     for (const [oldest] of this.#held) {
       if (this.#bytes <= TRUST_LIMITS.unfinishedBytesMax) return
       this.#end(oldest)
@@ -35,11 +35,13 @@ export class UnfinishedFrames {
 
   close(): void {
     clearInterval(this.#timer)
+    this.#timer = undefined
   }
 
   #endLate(): void {
     const beganMs = this.#nowMs() - TRUST_LIMITS.frameTimeoutMs
     for (const [socket, { sinceMs }] of this.#held) if (sinceMs < beganMs) this.#end(socket)
+    if (this.#held.size === 0) this.close()
   }
 
   #end(socket: Socket): void {

@@ -18,6 +18,8 @@ const ONLY: Readonly<Partial<Record<Deed, readonly ProtocolName[]>>> = {
   'view-change': ['pbft'], 'misbehaviour-proved': ['pbft'], 'equivocation': ['pbft'],
   // Only PBFT executes what is not decided, in a profile of its own.
   'tentative-reply': ['pbft'], 'tentative-undone': ['pbft'],
+  // Only these rest, and heed a hint that a member is gone.
+  'rest': LED, 'true-hint': LED, 'false-hint': LED,
   // Only stores do these.
   'refill': [], 'siblings-read': [],
 }

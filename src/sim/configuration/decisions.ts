@@ -3,6 +3,7 @@ import { present } from '../../core/base'
 import type { Reconfiguration } from '../../core/machine'
 import type { GroupObservation } from '../../core/observation'
 import { decodeConfiguration, type Configuration } from '../../core/replication/ordered'
+import type { ConfigurationGroup } from '../../runtime/driver'
 import type { Network } from '../network'
 import type { SimulatedNode } from '../node'
 import type { SimulationPlan } from '../plan'
@@ -14,6 +15,7 @@ export interface Around {
   readonly nodes: readonly SimulatedNode[]
   readonly network: Network
   readonly nowMs: number
+  readonly rests: { busy(node: SimulatedNode): void } | null
   node(id: string): SimulatedNode
   call(atMs: number, run: () => void): void
   /** Runs in the node's process, if it is still the same one; after a pause, if it is paused. */
@@ -44,6 +46,11 @@ export abstract class Decisions {
   /** What the node says of its part in the configuration group. */
   abstract describe(node: SimulatedNode): readonly GroupObservation[]
   protected abstract submit(node: SimulatedNode, request: Reconfiguration): void
+
+  /** The node's part in the group; undefined unless the group runs in the nodes. */
+  groupOf(_node: SimulatedNode): ConfigurationGroup | undefined {
+    return undefined
+  }
 
   propose(node: SimulatedNode, request: Reconfiguration): void {
     const { epoch, members } = read(request.next)

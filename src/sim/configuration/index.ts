@@ -2,7 +2,7 @@ import type { Around, Decisions } from './decisions'
 import { RaftGroup } from './raft-group'
 import { Register } from './register'
 
-export type { Decisions }
+export type { Around, Decisions }
 
 /** Returns null if the plan's protocol has no configuration group. */
 export function configurationGroupOf(cluster: Around): Decisions | null {

@@ -30,6 +30,7 @@ export class RaftGroup extends Decisions {
       random: streamOf(seed, `configuration ${node.id} ${node.incarnation}`), storage: disk.log, recovered: recovered.value,
       transport: { send: (to, bytes) => { this.#send(node.id, cluster.node(to), bytes) }, statistics: () => [] },
       requestFlush: () => { cluster.callIn(node, cluster.nowMs, flush) },
+      onBusy: () => { cluster.rests?.busy(node) },
       told: (_key, configuration) => {
         this.decided(configuration)
         node.driver?.told(configuration)
@@ -41,7 +42,12 @@ export class RaftGroup extends Decisions {
       opened.value.tick()
       cluster.callIn(node, cluster.nowMs + timing.tickMs / node.rate, tick)
     }
-    tick()
+    // A rest gives the ticks to both groups.
+    if (cluster.rests === null) tick()
+  }
+
+  override groupOf(node: SimulatedNode): ConfigurationGroup | undefined {
+    return this.#parts.get(node)?.group
   }
 
   describe(node: SimulatedNode): readonly GroupObservation[] {

@@ -54,6 +54,16 @@ export function levelSettings({ workload }: DrawnSettings, _ids: readonly string
   return { workload: { ...workload, sessionsPerLevel: one(random, 2, 3), sessionsMax: 4096 } }
 }
 
+/** The timing of a local cluster, a network fast enough to rest on, and time for rests between the faults. */
+export function restSettings({ network, disk }: DrawnSettings, _ids: readonly string[], random: Random): PlanOverrides {
+  return {
+    rest: { askMs: one(random, 500, 2_000), stillMs: one(random, 4_000, 8_000, 16_000), falseHintEveryMs: one(random, 1_000, 10_000, 30_000) },
+    durationMs: 60_000, timing: { tickMs: 15, electionTicks: 10, heartbeatTicks: 3 }, synchrony: { kind: 'asynchronous' }, turnMs: one(random, 0, 0, 1),
+    network: { ...network, delay: { shape: 'uniform', minMs: 0.2, meanMs: one(random, 0.5, 2, 8) }, clogShare: 0, lossShare: one(random, 0, 0, 0.02) },
+    disk: { ...disk, flushMinMs: 0.1, flushMeanMs: one(random, 0.2, 1, 5) },
+  }
+}
+
 /** Writes and deletions of few keys that cross each other, on a network that loses much. */
 export function conflictSettings({ workload, network }: DrawnSettings, _ids: readonly string[], random: Random): PlanOverrides {
   return {

@@ -46,6 +46,7 @@ export function drawPlan(protocol: ProtocolName, seed: number, asked: PlanOverri
     timing, synchrony, turnMs, network, disk: overrides.disk ?? drawn.disk,
     clocks: overrides.clocks ?? drawClocks(all, options, timing.tickMs, seed),
     workload: overrides.workload ?? drawn.workload,
+    ...definedOf(overrides, 'rest'),
     options, byzantine, faults: [...faults].sort((one, other) => one.atMs - other.atMs),
   }
   if (CONFIGURED.includes(protocol)) return withConfiguration(plan, overrides.configuration)

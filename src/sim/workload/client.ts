@@ -78,7 +78,11 @@ export class Client {
 
   #thinkMs(): number {
     const { clients, operationsPerSecond } = this.#cluster.plan.workload
-    return exponential(this.#random, (clients * 1000) / operationsPerSecond)
+    const { nowMs, plan: { rest, durationMs } } = this.#cluster
+    const thinkMs = exponential(this.#random, (clients * 1000) / operationsPerSecond)
+    if (rest === undefined || nowMs >= durationMs) return thinkMs
+    const leftMs = rest.askMs + rest.stillMs - (nowMs % (rest.askMs + rest.stillMs))
+    return thinkMs + (leftMs > rest.stillMs ? 0 : Math.min(leftMs, durationMs - nowMs))
   }
 
   #wake(): void {

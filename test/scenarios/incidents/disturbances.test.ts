@@ -52,6 +52,7 @@ const WELL = { down: {}, cut: [], says: {} }
 describe('one disturbance is one incident, within five seconds and with its cause first', () => {
   test.each<[string, (cluster: Cluster) => unknown, string]>([
     ['refused', (each) => each.pass(0.5, { down: { n2: 'refused' } }).pass(4.5, { leader: 'n1', term: 3 }), 'n2 began to refuse connections. n1 took over after 500 ms in term 3.'],
+    ['refused', (each) => each.pass(5, { down: { n2: 'refused' }, leader: 'n1', term: 3 }), 'n2 began to refuse connections. n1 took over after 5 ms in term 3.'],
     ['silent', (each) => each.pass(1, { leader: 'n1', term: 3 }).pass(0.5, { cut: ['n1 n2'] }).pass(3.5, { down: { n2: 'timeout' } }), 'n2 went silent. n1 took over in term 3.'],
     ['partition', (each) => each.pass(2, { leader: 'n1', term: 3 }).pass(3, { cut: ['n1 n2', 'n2 n3'] }), 'n1 took over in term 3.'],
     ['stepped-down', (each) => each.pass(0.5, { leader: null }).pass(4.5, { leader: 'n3', term: 3 }), 'n2 stepped down as leader. n3 took over after 500 ms in term 3.'],

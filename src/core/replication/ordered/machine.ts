@@ -37,6 +37,7 @@ export const orderedProtocol = (name: OrderedName): Protocol<OrderedMachine> => 
 })
 
 export class OrderedMachine implements ProtocolMachine {
+  readonly mayRest = true
   readonly #state: OrderedState
   readonly #locations: EntryLocations
   #hasInput = false
@@ -73,6 +74,11 @@ export class OrderedMachine implements ProtocolMachine {
     state.log.hintIfIdleSince(state.ticks - state.config.timing.electionTicks)
     tickJoining(state)
     tickReconfiguration(state)
+  }
+
+  gone(memberId: string): void {
+    const peer = this.#state.peers.get(memberId)
+    if (peer?.alive) peer.hasEnded = true
   }
 
   receive(from: string, bytes: Uint8Array): string | null {

@@ -8,6 +8,7 @@ const isHeard = ({ ticks, config }: OrderedState, peer: Peer): boolean => peer.a
 export function answers(state: OrderedState, id: string): boolean {
   const peer = state.peers.get(id)
   if (peer === undefined) return id === state.config.nodeId
+  if (peer.hasEnded) return false
   // Members start one after the other: the first word may take longer.
   return (peer.alive === null || isHeard(state, peer)) && state.ticks - peer.agreedAtTick <= state.patienceTicks
 }
@@ -35,5 +36,5 @@ export function tickStuck(state: OrderedState): void {
 export function meetPeers(state: OrderedState): void {
   const { ticks, peers, epoch, config } = state
   const others = epoch.isOnRoster ? epoch.configuration.roster.filter(({ id }) => id !== config.nodeId) : []
-  state.peers = new Map(others.map(({ id }) => [id, { heardAtTick: ticks, alive: null, ...peers.get(id), agreedAtTick: ticks }]))
+  state.peers = new Map(others.map(({ id }) => [id, { heardAtTick: ticks, alive: null, hasEnded: false, ...peers.get(id), agreedAtTick: ticks }]))
 }

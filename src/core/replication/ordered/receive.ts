@@ -19,6 +19,7 @@ export function receive(state: OrderedState, from: string, message: Message): vo
     return
   }
   peer.heardAtTick = state.ticks
+  peer.hasEnded = false
   if (isCurrent && message.kind === 'alive' && message.hearsYou === 1) peer.agreedAtTick = state.ticks
   if (message.kind === 'alive') peer.alive = message
   else if (counts && !isDiskStuck(state)) handle(state, from, message)

@@ -26,7 +26,9 @@ export function tickReconfiguration(state: OrderedState): void {
   if (state.told.epoch > epoch.number) return
   state.brokenTicks = epoch.isMember && isBroken(state) ? state.brokenTicks + 1 : 0
   const joins = joiner !== null && isReady(state, joiner) && !isGone(state, joiner) ? [joiner] : []
-  if ((state.brokenTicks === 0 && joins.length === 0 && wish === null) || ticks - state.askedAtTick < state.config.timing.heartbeatTicks) return
+  // The configuration group may have lost its leader with the same process, and has another within a few ticks.
+  const isUrgent = !state.isStranded && epoch.partners.some((id) => state.peers.get(id)?.hasEnded)
+  if ((state.brokenTicks === 0 && joins.length === 0 && wish === null) || ticks - state.askedAtTick < (isUrgent ? 1 : state.config.timing.heartbeatTicks)) return
   const members = survivors(state)
   if (members.length === 0) return
   const next: Configuration = { ...configuration, epoch: epoch.number + 1, members: [...members, ...joins], committed: Math.max(configuration.committed, state.log.committed) }

@@ -19,6 +19,8 @@ export interface Peer {
   heardAtTick: number
   /** When it last said in this epoch that it hears this member, or when the epoch began. */
   agreedAtTick: number
+  /** Its process is said to have ended, and it has not spoken since. */
+  hasEnded: boolean
   /** Its last heartbeat; null before the first. */
   alive: Message<'alive'> | null
 }

@@ -142,9 +142,9 @@ export class Book {
     if (holder === undefined) return this.reigns.forget()
     const { kept } = holder
     for (const other of this.holders) other.kept.cost.leaderlessSinceMs = null
-    // Of a fault of the Lab the very moment is known.
+    // Of a fault of the Lab the very moment is known, unless the next leader was heard of first.
     const isStruck = kept.outcome === null && kept.faultIds.length > 0 && isAbout(holder, [vacancy.from?.leaderId ?? '']) && vacancy.sinceMs - kept.struckAtMs <= LIMITS.aftermathMs
-    const sinceMs = isStruck ? Math.min(kept.struckAtMs, vacancy.sinceMs) : vacancy.missedSinceMs
+    const sinceMs = isStruck && kept.struckAtMs < (vacancy.filled?.atMs ?? Infinity) ? Math.min(kept.struckAtMs, vacancy.sinceMs) : vacancy.missedSinceMs
     if (vacancy.filled === null) return void (kept.cost.leaderlessSinceMs = sinceMs)
     if (note(kept.keys, `${sign.key}:filled`)) {
       kept.cost.leaderlessSinceMs = sinceMs

@@ -31,10 +31,13 @@ function reignIn({ derivation: { leader, fence, store, margin } }: Scene): Reign
   return 'value' in fence ? { leaderId: leader.value, fenceKey: `fence.${fence.value.kind}`, fence: fence.value.label ?? String(fence.value.value) } : { leaderId: leader.value, fenceKey: 'fence.unknown', fence: '' }
 }
 
-function lastHeard({ moment, derivation: { atMs } }: Scene, nodeId: string | null | undefined): number {
-  const heard = moment.observations.flatMap((said) => said.links.flatMap(({ peerId, silentForMs }) => (peerId === nodeId && typeof silentForMs === 'number' ? [said.atMs - silentForMs] : [])))
-  const agoMs = atMs - Math.max(...heard)
-  return agoMs > INCIDENT_LIMITS.missedAfterMs && agoMs < INCIDENT_LIMITS.aftermathMs ? atMs - agoMs : atMs
+function lastHeard({ moment, derivation: { atMs } }: Scene, nodeId: string | null | undefined, isReplaced: boolean): number {
+  const links = moment.observations.flatMap((said) => said.links.flatMap(({ peerId, connected, silentForMs }) => (peerId === nodeId && typeof silentForMs === 'number' ? [{ connected, silentForMs, heardAtMs: said.atMs - silentForMs }] : [])))
+  const agoMs = atMs - Math.max(...links.map(({ heardAtMs }) => heardAtMs))
+  if (agoMs > INCIDENT_LIMITS.missedAfterMs) return agoMs < INCIDENT_LIMITS.aftermathMs ? atMs - agoMs : atMs
+  // A killed leader may be replaced between two looks of the console. On a closed link even a short silence counts.
+  const closedMs = Math.min(...links.flatMap(({ connected, silentForMs }) => (connected === false ? [silentForMs] : [])))
+  return isReplaced && closedMs < INCIDENT_LIMITS.newsMs ? atMs - closedMs : atMs
 }
 
 /** Such a reign lasts through configurations: members come and go, and writes wait for them, while the first stays. */
@@ -58,7 +61,7 @@ export class Reigns {
     const [before, now] = [this.last, reignIn(scene)]
     this.last = now ?? before
     const hasEnded = now === null ? state === 'no-quorum' : before !== null && !isSame(before, now)
-    if (hasEnded && this.vacancy?.filled !== null) this.vacancy = { from: before, sinceMs: atMs, missedSinceMs: lastHeard(scene, before?.leaderId), filled: null, isPlanned }
+    if (hasEnded && this.vacancy?.filled !== null) this.vacancy = { from: before, sinceMs: atMs, missedSinceMs: lastHeard(scene, before?.leaderId, now !== null), filled: null, isPlanned }
     const { vacancy } = this
     if (vacancy === null) return null
     if (now !== null) vacancy.filled ??= { by: now, atMs }

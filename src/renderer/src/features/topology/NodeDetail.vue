@@ -44,6 +44,7 @@ const storage = computed(() => {
   return used === undefined || isUnknown(used) ? null : format.value.bytes(used)
 })
 function extraText(key: string, value: string | number | bigint | boolean): string {
+  if (typeof value === 'boolean') return t(value ? 'member.yes' : 'member.no')
   if (typeof value !== 'number') return String(value)
   return key.endsWith('Ms') ? format.value.milliseconds(value) : Number.isInteger(value) ? String(value) : format.value.number(value, 2)
 }

@@ -4,6 +4,8 @@ export default {
     zoneHint: 'Members of one zone are drawn together, and counted as failing together.',
     id: 'Member id',
     copy: 'Copy: {what}',
+    yes: 'yes',
+    no: 'no',
     extras: {
       clusterId: 'Cluster id',
       stateTerm: 'Term in its consensus state',
@@ -19,6 +21,7 @@ export default {
       proposalsWaiting: 'Proposals waiting',
       readsWaiting: 'Reads waiting',
       clients: 'Clients',
+      resting: 'Resting',
       strangersRefused: 'Strangers refused',
       appliedHash: 'Hash of the state',
       lastTerm: 'Term of the last entry',

@@ -8,7 +8,7 @@ export default {
       toleratesLiars: 'Tolerates {n} liar or crash | Tolerates {n} liars or crashes', toleratesCrashes: 'Crashes tolerated: {n}',
       beyond: 'Break an assumption', beyondLiars: 'One liar more than the protocol tolerates: correct replicas may decide differently. Most seeds show it.', beyondClocks: 'Reads by lease, while the clock of n1 runs at a quarter of its speed. n1 is made the leader and cut off, again and again: what is read from it may be stale. Most seeds show it.',
     },
-    profiles: { splits: 'Long partitions', joins: 'Joins', groups: 'Real configuration group', mixed: 'Everything', elections: 'Elections', snapshots: 'Snapshots', membership: 'Membership', disk: 'Disks', reads: 'Reads', byzantine: 'Liars', calm: 'Calm', conflicts: 'Conflicts', changes: 'During changes', transfers: 'During transfers', moments: 'Every moment', tentative: 'Tentative execution', options: 'Rare options', levels: 'Consistency levels', leases: 'Leases', cunning: 'Cunning liars', timeouts: 'Slow network' },
+    profiles: { splits: 'Long partitions', joins: 'Joins', rests: 'Rests', groups: 'Real configuration group', mixed: 'Everything', elections: 'Elections', snapshots: 'Snapshots', membership: 'Membership', disk: 'Disks', reads: 'Reads', byzantine: 'Liars', calm: 'Calm', conflicts: 'Conflicts', changes: 'During changes', transfers: 'During transfers', moments: 'Every moment', tentative: 'Tentative execution', options: 'Rare options', levels: 'Consistency levels', leases: 'Leases', cunning: 'Cunning liars', timeouts: 'Slow network' },
     profileHints: {
       mixed: 'All kinds of faults, each at a rate of its own.', elections: 'Leaders that come and go.', snapshots: 'Short logs, members that fall behind.', membership: 'Members are added and removed while it runs.', disk: 'Torn writes, rot, full disks.',
       reads: 'Many reads, at leaders that may have been deposed.', byzantine: 'Some members lie.', calm: 'Few faults.',
@@ -17,6 +17,7 @@ export default {
       tentative: 'Replicas execute what is prepared before it is committed, and take it back when the view changes.',
       options: 'Some members are preferred as leaders; windows, queues and writes are as small as they can be.',
       splits: 'Long partitions with the configuration group on one side, and reads on both.',
+      rests: 'Idle members rest, and get true and false hints that another one is gone.',
       joins: 'Members restart while another one joins, and requests for a new configuration come late.',
       groups: 'Real Raft nodes decide who belongs, with and without witnesses.',
       levels: 'Sessions read at every level from any member, also from one that is cut off.',

@@ -7,6 +7,8 @@ export default {
     zoneHint: '同一区域的成员画在一起，并视为会同时失效。',
     id: '成员 ID',
     copy: '复制：{what}',
+    yes: '是',
+    no: '否',
     extras: {
       clusterId: '集群 ID',
       stateTerm: '共识状态中的任期',
@@ -22,6 +24,7 @@ export default {
       proposalsWaiting: '等待中的提案',
       readsWaiting: '等待中的读取',
       clients: '客户端数',
+      resting: '休眠中',
       strangersRefused: '拒绝的陌生连接',
       appliedHash: '状态的哈希',
       lastTerm: '最后条目的任期',

@@ -8,7 +8,7 @@ export default {
       toleratesLiars: '容忍 {n} 个说谎或崩溃的节点', toleratesCrashes: '容忍 {n} 个崩溃的节点',
       beyond: '打破一个假设', beyondLiars: '说谎者比协议容忍的多一个：正确的副本可能作出不同的决定。多数种子会显现出来。', beyondClocks: '使用租约读，而 n1 的时钟只有四分之一的速度。n1 一再成为领导者并被隔离：从它读到的可能是旧值。多数种子会显现出来。',
     },
-    profiles: { splits: '长时间分区', joins: '成员加入', groups: '真实配置组', mixed: '全部', elections: '选举', snapshots: '快照', membership: '成员变更', disk: '磁盘', reads: '读取', byzantine: '说谎者', calm: '平静', conflicts: '冲突', changes: '变更途中', transfers: '传输途中', moments: '每个时刻', tentative: '试探执行', options: '少用的选项', levels: '一致性级别', leases: '租约', cunning: '狡猾的说谎者', timeouts: '缓慢的网络' },
+    profiles: { splits: '长时间分区', joins: '成员加入', rests: '休眠', groups: '真实配置组', mixed: '全部', elections: '选举', snapshots: '快照', membership: '成员变更', disk: '磁盘', reads: '读取', byzantine: '说谎者', calm: '平静', conflicts: '冲突', changes: '变更途中', transfers: '传输途中', moments: '每个时刻', tentative: '试探执行', options: '少用的选项', levels: '一致性级别', leases: '租约', cunning: '狡猾的说谎者', timeouts: '缓慢的网络' },
     profileHints: {
       mixed: '各种故障，各有其发生率。', elections: '领导者频繁更替。', snapshots: '日志很短，成员会落后。', membership: '运行中增减成员。', disk: '撕裂写、位腐烂、磁盘写满。',
       reads: '大量读取，领导者可能已被取代。', byzantine: '部分成员说谎。', calm: '故障很少。',
@@ -17,6 +17,7 @@ export default {
       tentative: '副本在提交之前就执行已准备好的批次，视图变更时再撤回。',
       options: '部分成员被优先选为领导者；窗口、队列和写入都小到极限。',
       splits: '长时间的分区：配置组在其中一侧，两侧都有读取。',
+      rests: '空闲的成员进入休眠，并收到其他成员已退出的提示，提示有真有假。',
       joins: '有成员加入时其他成员重启，新配置的请求迟迟才到。',
       groups: '由真实的 Raft 节点决定成员归属，可带见证者。',
       levels: '会话以各种级别从任意成员读取，包括被隔离的成员。',

@@ -1,0 +1,53 @@
+/**
+ * What three idle members cost together, unasked and while a console polls them, and how soon a leader that hangs or dies in the rest is replaced. Linux only.
+ * Options: --protocol raft --seconds 10 --times 5
+ */
+import fs from 'node:fs'
+import path from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
+import type { ProtocolName } from '../src/core/machine'
+import type { ProcessCluster } from '../test/integration/support/agent-process'
+import { rounded } from './commit/clients'
+import { failovers, withCluster } from './commit/failovers'
+
+const POLL_MS = 500
+/** Longer than members wait before they rest. */
+const IDLE_MS = 4_000
+/** V8 shrinks the heap of a new process once, after about 8 s. */
+const WARM_MS = 12_000
+
+const { values } = parseArgs({ options: { protocol: { type: 'string', default: 'raft' }, seconds: { type: 'string', default: '10' }, times: { type: 'string', default: '5' } } })
+
+function used(cluster: ProcessCluster) {
+  const sum = { cpuNs: 0, wakes: 0, bytes: 0, atMs: performance.now() }
+  for (const { nodeId } of cluster.plan.members) {
+    const folder = `/proc/${cluster.agent(nodeId).child.pid}`
+    sum.bytes += Number(/^write_bytes: (\d+)/m.exec(fs.readFileSync(path.join(folder, 'io'), 'utf8'))?.[1])
+    for (const thread of fs.readdirSync(path.join(folder, 'task'))) {
+      const [cpuNs, , wakes] = fs.readFileSync(path.join(folder, 'task', thread, 'schedstat'), 'utf8').split(' ')
+      sum.cpuNs += Number(cpuNs)
+      sum.wakes += Number(wakes)
+    }
+  }
+  return sum
+}
+
+async function cost(cluster: ProcessCluster, isPolled: boolean) {
+  const before = used(cluster)
+  while (performance.now() - before.atMs < Number(values.seconds) * 1000) await Promise.all([sleep(POLL_MS), isPolled && cluster.observeAll()])
+  const after = used(cluster)
+  const seconds = (after.atMs - before.atMs) / 1000
+  return { cpuPercent: rounded((after.cpuNs - before.cpuNs) / seconds / 1e7), wakesPerSecond: Math.round((after.wakes - before.wakes) / seconds), bytesWritten: after.bytes - before.bytes }
+}
+
+console.log(JSON.stringify(await withCluster(values.protocol as ProtocolName, async (cluster) => {
+  await sleep(WARM_MS)
+  const each = { times: Number(values.times), idleMs: IDLE_MS }
+  return {
+    unasked: { ...await cost(cluster, false), budget: { cpuPercent: 1, bytesWritten: 0 } },
+    polled: await cost(cluster, true),
+    hung: { ...await failovers(cluster, { ...each, signal: 'SIGSTOP' }), budget: { maxMs: 1_000 } },
+    killed: { ...await failovers(cluster, { ...each, signal: 'SIGKILL' }), budget: { medianMs: 100, maxMs: 300 } },
+  }
+})))
