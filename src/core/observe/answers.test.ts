@@ -31,6 +31,12 @@ describe('a leader dies', () => {
       .toEqual(['critical: Quorum lost: 1 of 3 voters answers.', 'info: Quorum regained: 2 of 3 voters agree.'])
   })
 
+  test.each([[[]], [[at(300, headless)]]])('a quorum is regained although nothing was known while the members started again', (between) => {
+    const both = (how: 'refused' | 'unknown') => [silent('n1', how), silent('n2', how), answered('n3')]
+    expect(told(at(0, calm), at(100, both('refused')), at(200, both('unknown')), ...between, at(400, elected)).filter((line) => line.includes('Quorum')))
+      .toEqual(['critical: Quorum lost: 1 of 3 voters answers.', 'info: Quorum regained: 2 of 3 voters agree.'])
+  })
+
   test.each([
     ['was started later', [at(0, []), at(10, elected.slice(1, 2)), at(20, elected.slice(1))]],
     ['slept', [at(-60_000, calm)]],

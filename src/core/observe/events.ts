@@ -172,9 +172,9 @@ function quorumEvents({ before, after, earlier }: Pair): Draft[] {
   const is = stateOf(after, NOTHING_EARLIER)
   const margin = marginOf(after, is)
   const counts = { answering: margin.answering, agreeing: margin.agreeing, voters: margin.voters }
-  const lacked = was === 'no-quorum' && (earlier?.outage?.lackedMajority === true || lacksMajority(before))
+  const lacked = !before.quorum && (earlier?.outage?.lackedMajority === true || (was === 'no-quorum' && lacksMajority(before)))
   if ((before.quorum || was === 'no-quorum') && !lacked && is === 'no-quorum' && lacksMajority(after)) return [draft('quorum-lost', 'critical', quorumLost(after, counts))]
-  if (was !== 'no-quorum' || !after.quorum) return []
+  if ((was !== 'no-quorum' && !lacked) || !after.quorum) return []
   if (lacked) return [draft('quorum-regained', 'info', sentence('event.quorum-regained', counts))]
   const sinceMs = earlier?.outage?.sinceMs ?? null
   if (sinceMs === null) return []

@@ -35,5 +35,7 @@ export function beginningsOf(survey: Survey, state: MemberState, earlier: Beginn
     reigns.set(key, known === undefined ? (nowIfSeen(earlier.watchedAtMs) ?? nowIfSeen(heardAtMs)) : known)
   }
   const { sinceMs, lackedMajority } = earlier.outage ?? { sinceMs: nowIfSeen(earlier.quorumAtMs), lackedMajority: false }
-  return { reigns, watchedAtMs: isWatched ? nowMs : earlier.watchedAtMs, outage: state === 'no-quorum' ? { sinceMs, lackedMajority: lackedMajority || lacksMajority(survey) } : null }
+  // The state is unknown while members start again. A lost majority stays lost until a quorum is seen.
+  const unseen = state === 'unknown' && lackedMajority ? { sinceMs: null, lackedMajority } : null
+  return { reigns, watchedAtMs: isWatched ? nowMs : earlier.watchedAtMs, outage: state === 'no-quorum' ? { sinceMs, lackedMajority: lackedMajority || lacksMajority(survey) } : unseen }
 }
