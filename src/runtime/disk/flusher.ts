@@ -9,7 +9,7 @@ import fs from 'node:fs'
 
 export const FLUSH_LIMITS = {
   /** Larger writes are handed to another thread: copying takes time, and the system may hold up who dirties many pages. */
-  directBytesMax: 16 * 1024,
+  directBytesMax: 64 * 1024,
   /** Flushes run on this thread while they take less than this on average ... */
   directMeanMsMax: 0.6,
   /** (each new one moves the average by this share of the difference) */
