@@ -25,6 +25,9 @@ test('a chain loses its head, and goes on in a new configuration', async ({ quor
   await expect(page.getByRole('region', { name: 'Who belongs' }).getByRole('button', { name: 'left out' }).first()).toBeVisible(PATIENT)
   expect((await accessibilityOf(page)).violations).toEqual([])
 
+  await goTo(page, 'Consensus')
+  await expect(page.getByRole('region', { name: 'Disagreement matrix' })).toContainText(/Head\s*Configuration/, PATIENT)
+
   await goTo(page, 'Incidents')
   await expect(page.getByRole('article', { name: `${head} was killed` })).toHaveCount(1, PATIENT)
   expect(quorate.complaints).toEqual([])

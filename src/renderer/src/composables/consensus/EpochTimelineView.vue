@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { clockText, tickStepMs, tickText, timeTicks } from '../charts/axis'
 import { useRoom } from '../../ui/drawing/room'
 import { EPOCH_HUES, epochColour } from '../../ui/epoch'
-import { isUnknown, type Fence, type Measured } from '../../../../core/observation'
+import { isUnknown, type Fence, type Measured, type Route } from '../../../../core/observation'
 import { fenceNumber, fenceText } from '../fence/fence'
 import { sentencePath } from '../sentence/useSentence'
 import { epochText, kindOf, nextChange, spanAt, type Lane, type LaneSpan, type TimeRange } from './lanes'
@@ -19,6 +19,8 @@ const props = defineProps<{
   forkMs?: number | undefined
   /** Another timeline stands below and has the axis for both. */
   stacked?: boolean
+  /** Primary-backup and chain have words of their own for the roles. */
+  route?: Route | undefined
 }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { t, locale } = useI18n()
@@ -74,7 +76,8 @@ function describe(lane: Lane, atMs: number): string {
   if (!span) return t('consensus.timeline.nothing', { name: lane.name })
   const epoch = epochText(span.fence)
   const kind = kindOf(span)
-  const role = kind === 'unreachable' || kind === 'unknown' || isUnknown(span.role) ? t(`consensus.kinds.${kind}`) : t(`drawing.roles.${span.role}`)
+  const isPlaced = props.route !== undefined && kind !== 'candidate' && span.role !== 'witness'
+  const role = kind === 'unreachable' || kind === 'unknown' || isUnknown(span.role) ? t(`consensus.kinds.${kind}`) : t(isPlaced ? `route.${props.route}.roles.${kind}` : `drawing.roles.${span.role}`)
   return epoch === null ? `${lane.name}: ${role}` : t('consensus.timeline.reading', { name: lane.name, role, epoch: epochWords(span.fence) })
 }
 const readings = computed(() => (cursorMs.value === null ? [] : props.lanes.map((lane) => describe(lane, cursorMs.value ?? 0))))

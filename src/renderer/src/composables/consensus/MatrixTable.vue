@@ -3,7 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { DisagreementMatrix, MatrixCell, MatrixColumn } from '../../../../core/observe/types'
-import type { Fence } from '../../../../core/observation'
+import type { Fence, Route } from '../../../../core/observation'
 import { numberOfText } from '../fence/fence'
 import ClaimText from '../../ui/ClaimText.vue'
 import EpochChip from '../../ui/EpochChip.vue'
@@ -16,11 +16,16 @@ const props = defineProps<{
   noLeader: string
   /** What the epochs of this cluster are, for their word. */
   fenceKind?: Fence['kind']
+  route?: Route | undefined
 }>()
 const { t, locale } = useI18n()
 const words = useUiWords()
 const FIGURES: readonly MatrixColumn[] = ['last', 'committed', 'applied']
 
+function headingOf(column: MatrixColumn): string {
+  if (props.route && column === 'leader') return t(`route.${props.route}.first`)
+  return t(props.route && column === 'fence' ? 'route.configuration' : `consensus.matrix.columns.${column}`)
+}
 function textOf(cell: MatrixCell): string {
   if (!('value' in cell.claim)) return '–'
   const { value } = cell.claim
@@ -31,7 +36,7 @@ function textOf(cell: MatrixCell): string {
 }
 const epochOf = (cell: MatrixCell): bigint | null => (cell.column === 'fence' && 'value' in cell.claim ? numberOfText(cell.claim.value) : null)
 const epochWord = (cell: MatrixCell): string => (props.fenceKind === undefined ? textOf(cell) : t(`drawing.epochs.${props.fenceKind}`, { value: textOf(cell) }))
-const differing = computed(() => props.matrix.rows.flatMap((row) => row.cells.filter((cell) => cell.verdict === 'differs').map((cell) => `${row.name}: ${t(`consensus.matrix.columns.${cell.column}`)}`)))
+const differing = computed(() => props.matrix.rows.flatMap((row) => row.cells.filter((cell) => cell.verdict === 'differs').map((cell) => `${row.name}: ${headingOf(cell.column)}`)))
 </script>
 
 <template>
@@ -41,7 +46,7 @@ const differing = computed(() => props.matrix.rows.flatMap((row) => row.cells.fi
       <thead>
         <tr>
           <th scope="col">{{ t('consensus.matrix.who') }}</th>
-          <th v-for="column of matrix.columns" :key="column" scope="col" :class="{ figure: FIGURES.includes(column) || column === 'age' }">{{ t(`consensus.matrix.columns.${column}`) }}</th>
+          <th v-for="column of matrix.columns" :key="column" scope="col" :class="{ figure: FIGURES.includes(column) || column === 'age' }">{{ headingOf(column) }}</th>
         </tr>
       </thead>
       <tbody>

@@ -64,6 +64,12 @@ export function electionsIn(lanes: readonly Lane[]): number {
   return new Set(won.map((mark) => `${epochText(mark.fence) ?? mark.atMs}`)).size
 }
 
+/** How often another member came to stand first. Reigns are ordered by epoch, since a deposed member may go on claiming its place. */
+export function takeoversIn(lanes: readonly Lane[]): number {
+  const reigns = lanes.flatMap(({ nodeId, spans }) => spans.flatMap((span) => (kindOf(span) === 'leading' && !isUnknown(span.fence) ? [{ nodeId, epoch: Number(span.fence.value) }] : [])))
+  return reigns.sort((one, other) => one.epoch - other.epoch).filter(({ nodeId }, at) => at > 0 && nodeId !== reigns[at - 1]?.nodeId).length
+}
+
 export function epochText(fence: Measured<Pick<Fence, 'value' | 'label'>>): string | null {
   return isUnknown(fence) ? null : fenceText(fence)
 }

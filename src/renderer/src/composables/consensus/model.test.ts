@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { unknown, type Position } from '../../../../core/observation'
 import type { EpochTimeline, LogPositions, TimelineSpan } from '../../../../core/observe/types'
-import { electionsIn, kindOf, lanesOf, nextChange, spanAt } from './lanes'
+import { electionsIn, kindOf, lanesOf, nextChange, spanAt, takeoversIn } from './lanes'
 import { positionScale } from './positions'
 
 const span = (nodeId: string, fromMs: number, toMs: number, over: Partial<TimelineSpan> = {}): TimelineSpan => ({
@@ -24,6 +24,11 @@ describe('epoch timeline', () => {
   const members = [{ id: 'n2', name: 'n2' }, { id: 'n1', name: 'n1' }, { id: 'n3', name: 'n3' }]
   it('keeps the order of the members and a lane for one that was never heard', () => {
     expect(lanesOf(timeline, members, { fromMs: 0, toMs: 1000 }).map((lane) => [lane.nodeId, lane.spans.length])).toEqual([['n2', 1], ['n1', 2], ['n3', 0]])
+  })
+  it('counts one takeover, although the old head wakes up and the new one goes through two configurations', () => {
+    const head = (nodeId: string, fromMs: number, value: bigint) => span(nodeId, fromMs, fromMs + 100, { role: 'leader', fence: { kind: 'configuration', value } })
+    const spans = [head('n1', 0, 1n), head('n2', 200, 2n), head('n1', 300, 1n), head('n2', 400, 3n)]
+    expect(takeoversIn(lanesOf({ spans, marks: [] }, members, { fromMs: 0, toMs: 1000 }))).toBe(1)
   })
   it('clips spans to the range and leaves gaps as gaps', () => {
     const lane = lanesOf(timeline, members, { fromMs: 250, toMs: 750 })[1]

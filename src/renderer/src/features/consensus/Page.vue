@@ -9,7 +9,7 @@ import { Button, EmptyState, FailureNotice, LoadingState, Panel, Segmented } fro
 import EpochTimelineView from '../../composables/consensus/EpochTimelineView.vue'
 import MatrixTable from '../../composables/consensus/MatrixTable.vue'
 import PositionBars from '../../composables/consensus/PositionBars.vue'
-import { electionsIn, lanesOf } from '../../composables/consensus/lanes'
+import { electionsIn, lanesOf, takeoversIn } from '../../composables/consensus/lanes'
 import { positionScale, type Scope } from '../../composables/consensus/positions'
 import Convergence from './Convergence.vue'
 import { useTimeline } from './useTimeline'
@@ -31,11 +31,13 @@ const members = computed(() => derivation.value?.topology.nodes ?? [])
 const nameOf = (id: string): string => members.value.find((member) => member.id === id)?.name ?? id
 const listOf = (ids: readonly string[]): string => new Intl.ListFormat(locale.value).format(ids.map(nameOf))
 const lanes = computed(() => (recorded.timeline.value ? lanesOf(recorded.timeline.value, members.value, range.value) : []))
-const elections = computed(() => electionsIn(lanes.value))
+const route = computed(() => derivation.value?.configuration?.route)
+const roleWords = computed(() => (route.value ? `route.${route.value}.roles` : 'consensus.kinds'))
+const changes = computed(() => (route.value ? takeoversIn : electionsIn)(lanes.value))
 
 const store = computed(() => derivation.value?.store)
 const deciders = computed(() => derivation.value?.configuration?.group)
-const timelineNote = computed(() => (store.value ? t('leaderless.none') : t(derivation.value?.configuration ? 'route.changes' : 'consensus.timeline.elections', { count: elections.value }, elections.value)))
+const timelineNote = computed(() => (store.value ? t('leaderless.none') : t(route.value ? `route.${route.value}.changes` : 'consensus.timeline.elections', { count: changes.value }, changes.value)))
 
 const scope = ref<Scope>('tail')
 const scale = computed(() => positionScale(derivation.value?.positions ?? [], scope.value))
@@ -47,10 +49,10 @@ const stateText = computed(() => (derivation.value ? say(derivation.value.senten
 <template>
   <div class="page">
     <FailureNotice v-if="status === 'unavailable'" :words="failure && tellFailure(failure)" :title="t('page.momentUnavailable')" />
-    <Panel :heading="t(store ? 'leaderless.timeline' : 'consensus.timeline.heading')" :note="timelineNote">
+    <Panel :heading="t(store ? 'leaderless.timeline' : route ? 'route.timeline' : 'consensus.timeline.heading')" :note="timelineNote">
       <template #tools>
         <ul class="key" aria-hidden="true">
-          <li v-if="!store"><i class="lead" />{{ t('consensus.kinds.leading') }}</li><li v-if="!store"><i class="follow" />{{ t('consensus.kinds.following') }}</li>
+          <li v-if="!store"><i class="lead" />{{ t(`${roleWords}.leading`) }}</li><li v-if="!store"><i class="follow" />{{ t(`${roleWords}.following`) }}</li>
           <li v-if="!store && !deciders"><i class="stand" />{{ t('consensus.kinds.candidate') }}</li><li><i class="gone" />{{ t('consensus.kinds.unreachable') }}</li>
         </ul>
         <Segmented v-model="spanMs" :label="t('page.range')" :options="SPANS_MS.map((span) => ({ value: span, text: t(`page.spans.${span / 60_000}`) }))" />
@@ -59,13 +61,13 @@ const stateText = computed(() => (derivation.value ? say(derivation.value.senten
         <template #actions><Button size="s" @press="recorded.retry">{{ t('page.retry') }}</Button></template>
       </FailureNotice>
       <LoadingState v-else-if="!recorded.timeline.value" :rows="3" />
-      <EpochTimelineView v-else :lanes="lanes" :range="range" :moment-ms="time.viewMs" :pending="recorded.pending.value" @seek="time.goTo" />
+      <EpochTimelineView v-else :lanes="lanes" :route="route" :range="range" :moment-ms="time.viewMs" :pending="recorded.pending.value" @seek="time.goTo" />
     </Panel>
     <Panel :heading="t('consensus.matrix.heading')" :note="t('consensus.matrix.note')" flush>
       <LoadingState v-if="!derivation && status === 'loading'" :rows="3" />
       <EmptyState v-else-if="!derivation || derivation.matrix.rows.length === 0" :title="t('page.nothingHeard')" :text="t('page.nothingHeardHint')" />
       <template v-else>
-        <MatrixTable :matrix="derivation.matrix" :now-ms="nowMs" :no-leader="NO_LEADER" :fence-kind="fenceKind" />
+        <MatrixTable :matrix="derivation.matrix" :now-ms="nowMs" :no-leader="NO_LEADER" :fence-kind="fenceKind" :route="route" />
         <p class="verdict" :class="{ differs: derivation.disagreements.length > 0 }">
           <template v-if="derivation.disagreements.length === 0">{{ derivation.margin.answering < 2 ? t('consensus.matrix.alone') : t('consensus.matrix.agree') }}</template>
           <template v-for="one of derivation.disagreements" v-else :key="one.about">

@@ -1,10 +1,14 @@
 export default {
   route: {
     line: {
-      heading: 'The chain', note: 'A write enters at the head, and is committed at the tail.',
+      heading: 'The chain', note: 'A write enters at the head, and is committed at the tail.', first: 'Head',
+      roles: { leading: 'head', following: 'behind the head', learning: 'left out' },
+      changes: 'No change of the head in this stretch | The head changed once in this stretch | The head changed {n} times in this stretch',
     },
     star: {
-      heading: 'Primary and backups', note: 'A write is committed once all hold it.',
+      heading: 'Primary and backups', note: 'A write is committed once all hold it.', first: 'Primary',
+      roles: { leading: 'primary', following: 'backup', learning: 'left out' },
+      changes: 'No change of the primary in this stretch | The primary changed once in this stretch | The primary changed {n} times in this stretch',
     },
     requests: 'Requests', entriesBehind: '{amount} entry behind | {amount} entries behind', behind: '{amount} behind', roundTrip: 'round trip {span}',
     noRoundTrip: 'no round trip', disk: 'disk {span}', diskOf: 'disk of {name}', others: 'Outside the configuration', write: 'One write on its way',
@@ -12,7 +16,7 @@ export default {
     client: 'Client', told: 'told after {span}', whole: 'whole write', waited: 'What writes waited for', noWrites: 'No write was measured in this stretch',
     noWritesHint: 'Start the load in the Lab, or choose a longer stretch.', unmeasured: 'No write has been measured along this whole route.',
     pace: 'The disk of {name} sets the pace.', paceText: 'A write waits for every member; {name} takes {slow}, the others at most {others}.',
-    changes: 'Nobody took the lead in this stretch | A member took the lead once in this stretch | A member took the lead {n} times in this stretch',
+    timeline: 'Configurations over time', configuration: 'Configuration',
     belongs: {
       heading: 'Who belongs', members: 'Members with the data', 'configuration-group': 'Configuration group',
       holders: 'Only one holds every write | One of {count} must be left', votes: 'Raft: {needed} of {voters} must agree on who belongs',
@@ -30,6 +34,7 @@ export default {
   },
   leaderless: {
     timeline: 'Who took requests when', events: 'Leader', none: 'This cluster needs no leader.',
+    givenUp: '{name} does not answer, and may hold the only copy of acknowledged writes. They would be lost for good.',
     heading: 'Agreement without a leader',
     meet: 'A write reaches {write} of {voters} members and a read asks {read}, so every read meets every acknowledged write.',
     miss: 'A write reaches {write} of {voters} members and a read asks {read}, so a read can miss an acknowledged write for a while.',
