@@ -262,3 +262,6 @@ export const AGENT_LIMITS = {
 
 /** Defaults on loopback: an election after 150 to 300 ms of silence. */
 export const SANDBOX_TIMING = { tickMs: 15, electionTicks: 10, heartbeatTicks: 3 } as const
+
+/** The folder beside that of a member, in which it notes how far its log has come (ADR 12). */
+export const markFolderOf = (folder: string): string => `${folder}-mark`

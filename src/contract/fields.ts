@@ -26,3 +26,6 @@ export function optionSchema(option: OptionDescription): v.GenericSchema<unknown
 /** Options of any protocol, as core/protocols describes them. */
 export const protocolOptions = v.object(Object.fromEntries(Object.entries(OPTIONS).map(([name, option]) => [name, v.exactOptional(optionSchema(option))]))) as
   v.GenericSchema<unknown, unknown> as v.GenericSchema<unknown, ProtocolOptions>
+
+/** The operator gives up the acknowledged writes that only this member holds. */
+export const acceptLoss = v.exactOptional(v.boolean())

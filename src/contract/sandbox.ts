@@ -6,7 +6,7 @@ import { PROTOCOL_NAMES, PROTOCOLS, type OptionChange, type ProtocolOptions } fr
 import { BEHAVIOURS, type Behaviour, type NodeStart } from './agent'
 import type { ClusterInfo } from './clusters'
 import { call, stream } from './define'
-import { clusterId, clusterName, memberPort, nodeId, protocolOptions } from './fields'
+import { acceptLoss, clusterId, clusterName, memberPort, nodeId, protocolOptions } from './fields'
 import { CANCELLABLE, type Operation } from './operations'
 import { ENTER_CODES, REACH_CODES, REJECTED_CODES } from './reach'
 
@@ -127,19 +127,19 @@ const hostSchema = v.object({ name: hostText, address: v.exactOptional(hostText)
  */
 export const memberChangeSchema = v.variant('kind', [
   v.object({ kind: v.literal('add'), /** Left out: a voter. */ member: v.exactOptional(v.picklist(MEMBER_KINDS)), host: v.exactOptional(hostSchema) }),
-  v.object({ kind: v.literal('remove'), nodeId }),
+  v.object({ kind: v.literal('remove'), nodeId, acceptLoss }),
   /** A learner becomes a voter. */
   v.object({ kind: v.literal('promote'), nodeId }),
   /**
    * A new node takes the place of a member and is of its kind: it catches up as a learner, then the group swaps the two in one step. Answers with the
    * new node once that has joined; `sandbox.watch` tells the rest.
    */
-  v.object({ kind: v.literal('replace'), nodeId, /** Left out: the host of the member that goes. */ host: v.exactOptional(hostSchema) }),
+  v.object({ kind: v.literal('replace'), nodeId, acceptLoss, /** Left out: the host of the member that goes. */ host: v.exactOptional(hostSchema) }),
   /**
    * The same for a damaged member: what it held comes back from the others, and only where a quorum of them agrees. The new name matters: under the old
    * one it would have forgotten how it voted. In PBFT, whose members are fixed, the same node comes back, and votes again when it cannot contradict itself.
    */
-  v.object({ kind: v.literal('refill'), nodeId }),
+  v.object({ kind: v.literal('refill'), nodeId, acceptLoss }),
 ])
 export type SandboxMemberChange = v.InferOutput<typeof memberChangeSchema>
 
@@ -217,7 +217,7 @@ export const sandboxContract = {
   /** `not-caught-up` is told by `sandbox.watch` alone. A host that is new to the cluster is reached as at `sandbox.create`. */
   'sandbox.member': call<MemberChanged>()(
     v.object({ clusterId, change: memberChangeSchema, ...sshEntries }),
-    ['too-many', 'not-caught-up', ...REACH_CODES, ...ENTER_CODES, ...CONTROL_ERRORS, ...LIFE_ERRORS],
+    ['too-many', 'not-caught-up', 'may-lose-writes', ...REACH_CODES, ...ENTER_CODES, ...CONTROL_ERRORS, ...LIFE_ERRORS],
     CREATE_TIMEOUT_MS,
   ),
   /** To the most up-to-date voter where `to` is null. Answers once another leads. */

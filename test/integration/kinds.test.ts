@@ -1,5 +1,5 @@
 /** Primary-backup, chain, quorum and multi-primary as real processes, through the console. With KINDS=all each story runs on both kinds of its family. */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from 'vitest'
 import type { NewCluster, SandboxMemberChange } from '../../src/contract/sandbox'
@@ -10,7 +10,7 @@ import { untilEnded } from '../../src/main/cli/sandbox'
 import { childProcesses, type ForkAgent } from '../../src/main/console/hosts'
 import { atLevel, operate, operateOnce, query } from '../../src/runtime/client'
 import { built } from './support/built'
-import { clientOn, derivationOf, leaderOf, momentOf, startConsole, stateOf, untilState, value } from './support/console'
+import { clientOn, derivationOf, eventsOf, leaderOf, momentOf, startConsole, stateOf, untilState, value } from './support/console'
 import { temporaryFolder } from './support/folders'
 import { run } from './support/quorate'
 import { expectKept, progress, startWriters, written } from './support/soundness'
@@ -36,7 +36,7 @@ async function stage(wanted: Partial<NewCluster>) {
   const act = (nodeId: string, action: 'kill' | 'start') => client.call('sandbox.node', { clusterId, nodeId, action })
   const ended = async () => value(await untilEnded(client, info))
   return {
-    client, clusterId, data, whole, act, ended,
+    client, clusterId, data, whole, act, ended, nodeOf,
     soon: (ms = PATIENCE_MS) => data.cluster.nowMs() + ms,
     /** Waits until exactly so many members stand in the configuration, and returns them in order. */
     lineup: (count: number, without = '') => until(`${count} members in order`, PATIENCE_MS, async () => {
@@ -152,13 +152,38 @@ test.each(kinds('quorum', 'multi-primary'))('%s: a damaged member is refilled, a
   const { client, clusterId, data, soon, lose, change, ended, agreed } = await stage({ protocol })
   const at = (member: string) => atLevel(data.cluster, { level: 'eventual', positions: new SessionPositions(), member })
   await until('a write', PATIENCE_MS, async () => 'reply' in await operateOnce(at('n1'), { kind: 'set-add', key: 'cart', value: utf8Encode('milk') }, soon()))
+  await agreed(3)
   await lose('n2', 'identity.json')
-  await change({ kind: 'refill', nodeId: 'n2' })
+  await change({ kind: 'refill', nodeId: 'n2', acceptLoss: protocol === 'multi-primary' })
   await until('the change begins', PATIENCE_MS, async () => (await client.call('sandbox.setOptions', { clusterId, options: { snapshotAfterEntries: 500 } })).ok)
   await ended()
   await agreed(3)
   expect(await query(at(supported(protocol, 'change-members').ok ? 'n4' : 'n2'), { kind: 'elements', key: 'cart' }, soon())).toMatchObject({ reply: { elements: [expect.anything()] } })
   expect(await client.call('sandbox.transfer', { clusterId, to: null })).toMatchObject({ error: { code: 'protocol-unsupported' } })
+})
+
+test.each(kinds('quorum', 'chain'))('%s: an older copy of a folder starts only once the operator has removed the mark beside it', async (protocol) => {
+  const { data, act, soon, nodeOf } = await stage({ protocol, nodes: 1 })
+  const [{ directory }, copy] = [await nodeOf('n1'), temporaryFolder()]
+  value(await act('n1', 'kill'))
+  cpSync(directory, copy, { recursive: true, filter: (file) => !statSync(file).isSocket() })
+  value(await act('n1', 'start'))
+  await until('a write', PATIENCE_MS, async () => 'reply' in await operateOnce(data.cluster, { kind: 'add', key: 'sold', delta: 1 }, soon()))
+  value(await act('n1', 'kill'))
+  cpSync(copy, directory, { recursive: true })
+  expect(await act('n1', 'start')).toMatchObject({ error: { code: 'log-corrupt', message: expect.stringContaining('older copy') as string, hint: expect.stringContaining(`${directory}-mark`) as string } })
+  rmSync(`${directory}-mark`, { recursive: true })
+  value(await act('n1', 'start'))
+})
+
+test('multi-primary: a member that is down goes only if the operator gives up its writes, and an event says so', async () => {
+  const { client, clusterId, act, change } = await stage({ protocol: 'multi-primary' })
+  value(await act('n3', 'kill'))
+  for (const kind of ['remove', 'replace'] as const) {
+    await expect.poll(() => client.call('sandbox.member', { clusterId, change: { kind, nodeId: 'n3' } })).toMatchObject({ error: { code: 'may-lose-writes' } })
+  }
+  await change({ kind: 'remove', nodeId: 'n3', acceptLoss: true })
+  await expect.poll(async () => (await eventsOf(client)).find(({ sentence }) => sentence.key === 'event.members-given-up')).toMatchObject({ nodeId: 'n3', severity: 'critical' })
 })
 
 test('impossible settings start nothing, and a cluster of an unknown kind is named and left alone', async () => {

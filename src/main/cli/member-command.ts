@@ -68,12 +68,12 @@ function memberCommand(fallback: string, finish: Finish): Command {
     .addOption(hostOption())
     .action((options: OnHost & { learner?: boolean; witness?: boolean }) =>
       change(options, { kind: 'add', member: options.witness === true ? 'witness' : options.learner === true ? 'learner' : 'voter', ...hostIn(options) }))
-  sub('remove', 'take a member out; its process ends and its folder is removed').argument('<node>')
-    .action((nodeId: string, options: MemberOptions) => change(options, { kind: 'remove', nodeId }))
-  sub('replace', 'put a new node in the place of a member, which may be down: it catches up, then the group swaps the two in one step').argument('<node>').addOption(hostOption())
-    .action((nodeId: string, options: OnHost) => change(options, { kind: 'replace', nodeId, ...hostIn(options) }))
-  sub('refill', 'fill a damaged member again from the others: a new node gets what a quorum of them agrees on, and takes its place; where members are fixed, the same node').argument('<node>')
-    .action((nodeId: string, options: MemberOptions) => change(options, { kind: 'refill', nodeId }))
+  sub('remove', 'take a member out; its process ends and its folder is removed').argument('<node>').addOption(lossOption())
+    .action((nodeId: string, options: MemberOptions) => change(options, { kind: 'remove', nodeId, ...lossIn(options) }))
+  sub('replace', 'put a new node in the place of a member, which may be down: it catches up, then the group swaps the two in one step').argument('<node>').addOption(lossOption()).addOption(hostOption())
+    .action((nodeId: string, options: OnHost) => change(options, { kind: 'replace', nodeId, ...lossIn(options), ...hostIn(options) }))
+  sub('refill', 'fill a damaged member again from the others: a new node gets what a quorum of them agrees on, and takes its place; where members are fixed, the same node').argument('<node>').addOption(lossOption())
+    .action((nodeId: string, options: MemberOptions) => change(options, { kind: 'refill', nodeId, ...lossIn(options) }))
   sub('cancel', 'end a replacement while the new node still catches up: that node is taken back')
     .action((options: MemberOptions) => change(options, { kind: 'cancel' }))
   sub('promote', 'make a learner a voter').argument('<node>')
@@ -88,7 +88,11 @@ Examples:
 ${EXIT_CODES_HELP}`)
 }
 
-interface MemberOptions extends SandboxOptions, CommonOptions {}
+interface MemberOptions extends SandboxOptions, CommonOptions {
+  readonly acceptLoss?: boolean
+}
+const lossOption = (): Option => new Option('--accept-loss', 'multi-primary, and quorum with W = 1: give up the writes that only this member holds, if it is down')
+const lossIn = ({ acceptLoss }: MemberOptions) => (acceptLoss === true ? { acceptLoss } : {})
 
 interface OnHost extends MemberOptions {
   readonly host?: string
@@ -99,9 +103,9 @@ const hostIn = ({ host }: OnHost) => (host === undefined ? {} : { host: hostOf(h
 /** `quorate cluster replace NAME MEMBER --host HOST` */
 function replaceCommand(fallback: string, finish: Finish): Command {
   const command = new Command('replace').description('put a new node in the place of a member, which may be down; the same as `member replace`').argument('<cluster>', 'name or id').argument('<node>', 'for example n2')
-    .addOption(hostOption())
+    .addOption(lossOption()).addOption(hostOption())
   return withCommonOptions(command).addOption(dataOption(fallback))
-    .action(async (cluster: string, nodeId: string, options: OnHost) => { finish(await changeMember({ ...options, cluster }, { kind: 'replace', nodeId, ...hostIn(options) })) })
+    .action(async (cluster: string, nodeId: string, options: OnHost) => { finish(await changeMember({ ...options, cluster }, { kind: 'replace', nodeId, ...lossIn(options), ...hostIn(options) })) })
     .addHelpText('after', `
 Examples:
   $ quorate cluster replace west n2 --host db4

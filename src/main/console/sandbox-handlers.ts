@@ -12,7 +12,7 @@ import { consoleEvent, faultEvent, type NewEvent } from './events'
 import { optionsHandlers } from './options-handlers'
 import type { Hosts } from './hosts'
 import type { Registry } from './registry'
-import { placesOf, type ClusterFile, type Sandbox } from './sandbox'
+import { placesOf, risksWrites, type ClusterFile, type Sandbox } from './sandbox'
 import type { Notices } from './system'
 import type { Topic } from './topic'
 
@@ -219,7 +219,10 @@ function memberHandlers({ sandbox, hosts, registry, onEvent, nowMs, onWanted }: 
       onWanted()
       const host = 'host' in change && change.host !== undefined ? await hosts.find(change.host.name, { address: change.host.address ?? null, config: sshConfig ?? null, acceptNew, allowCommands }) : null
       if (host?.ok === false) return host
+      const cluster = sandbox.cluster(clusterId)
+      const givenUp = cluster && 'nodeId' in change && risksWrites(cluster, change.nodeId) ? change.nodeId : null
       const changed = await sandbox.changeMembers(clusterId, change, host?.value)
+      if (changed.ok && givenUp !== null) onEvent(consoleEvent('operation-members-changed', 'event.members-given-up', { atMs: nowMs(), clusterId, nodeId: givenUp, severity: 'critical' }, { name: givenUp }))
       const name = changed.ok ? changed.value.nodeId : ''
       told(clusterId, changed.ok ? name : null, memberEvent(change, name), changed, change.kind === 'replace' || change.kind === 'refill' ? { name, old: change.nodeId } : { name })
       return changed

@@ -16,6 +16,7 @@ export class FolderDisk implements Disk {
   readonly crc32 = crc32
   private readonly lock: FolderLock
   private readonly flushes = new DirectFlushes()
+  private outside: DiskFile | undefined
 
   /** Removes files that were never finished: they hold nothing. */
   constructor(directory: string, lock: FolderLock) {
@@ -36,6 +37,13 @@ export class FolderDisk implements Disk {
 
   open(name: string): DiskFile {
     return new FolderFile(fs.openSync(this.pathOf(name), 'r+'), this.flushes)
+  }
+
+  /** Opens or makes a file in another folder. It is closed with this disk. */
+  openOutside(file: string): DiskFile {
+    fs.mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 })
+    this.outside = new FolderFile(fs.openSync(file, fs.constants.O_RDWR | fs.constants.O_CREAT, 0o600), this.flushes)
+    return this.outside
   }
 
   replace(name: string, data: Uint8Array): void {
@@ -90,6 +98,7 @@ export class FolderDisk implements Disk {
   }
 
   close(closed: () => void): void {
+    this.outside?.close()
     this.lock.release(closed)
   }
 

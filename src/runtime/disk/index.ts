@@ -6,13 +6,20 @@ import { openLog, storageFailure, type OpenedWal, type OpenFailureCode, type Ope
 import { FolderDisk } from './folder'
 import { lockFolder } from './lock'
 
-export async function openWal({ directory, ...options }: Omit<OpenOptions, 'newId'> & { readonly directory: string }): Promise<Result<OpenedWal, OpenFailureCode>> {
+interface FolderOptions extends Omit<OpenOptions, 'newId' | 'outside'> {
+  readonly directory: string
+  /** A file outside `directory`, by which an older copy of the whole folder is recognised. */
+  readonly outsideMark?: string
+}
+
+export async function openWal({ directory, outsideMark: place, ...options }: FolderOptions): Promise<Result<OpenedWal, OpenFailureCode>> {
   try {
     fs.mkdirSync(directory, { recursive: true })
     const locked = await lockFolder(directory)
     if (!locked.ok) return locked
     const disk = new FolderDisk(directory, locked.value)
-    const opened = openLog(disk, { ...options, newId: randomBytes(8).toString('hex') })
+    const outside = place === undefined ? undefined : { place, file: disk.openOutside(place) }
+    const opened = openLog(disk, { ...options, outside, newId: randomBytes(8).toString('hex') })
     if (!opened.ok) await new Promise<void>((closed) => { disk.close(closed) })
     return opened
   } catch (error) {

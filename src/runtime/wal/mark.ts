@@ -5,8 +5,10 @@
  * The file `mark` has two slots, each in a page of its own: log id (8 bytes) | location (f64) | crc32. The greater valid location counts.
  * `advance` only copies into the page cache, which survives the end of the process. The file is flushed beside the log's work, about once
  * a second while there is change; meanwhile the other slot takes the changes, so no page changes on its way to the disk.
+ *
+ * An older copy of the whole folder brings its own mark along. So a log may have one more slot outside its folder, which the system flushes when it likes.
  */
-import { ok, toHex, type Result } from '../../core/base'
+import { fail, ok, toHex, type Result } from '../../core/base'
 import type { Disk, DiskFile, RecordLocation } from '../ports'
 import { corrupt } from './failures'
 import { WAL_LIMITS } from './limits'
@@ -50,6 +52,20 @@ export function readMark(disk: Disk, log: LogId): Result<RecordLocation, 'corrup
   return location > 0 ? ok(location) : corrupt(FILE, 'the file that says how far it goes is missing or not readable')
 }
 
+export interface OutsideMark {
+  /** For people to find it. */
+  readonly place: string
+  readonly file: DiskFile
+}
+
+/** A mark that is missing, damaged or of another log proves nothing. */
+export function checkOutside(disk: Disk, { place, file }: OutsideMark, log: LogId, end: RecordLocation): Result<undefined, 'corrupt'> {
+  return locationIn(disk, file.read(0, SLOT_BYTES), 0, log) <= end ? ok() : fail(
+    'corrupt', `Its folder is an older copy: the log had come further (${disk.place}).`,
+    `Put the newest folder back, or refill the member. To start this copy and risk acknowledged writes, remove ${place}.`,
+  )
+}
+
 /** Durable, whole, under its name when it returns. */
 export function createMark(disk: Disk, log: LogId, location: RecordLocation): void {
   const file = new Uint8Array(SLOTS.length * SLOT_EVERY_BYTES)
@@ -60,6 +76,7 @@ export function createMark(disk: Disk, log: LogId, location: RecordLocation): vo
 export class Mark {
   private readonly disk: Disk
   private readonly file: DiskFile
+  private readonly outside: DiskFile | undefined
   private readonly slotAt: (location: RecordLocation) => Uint8Array
   /** The slot that takes the changes. */
   private slot: Slot
@@ -67,8 +84,9 @@ export class Mark {
   private isFlushing = false
   private closing: (() => void) | null = null
 
-  constructor(disk: Disk, log: LogId) {
+  constructor(disk: Disk, log: LogId, outside?: DiskFile) {
     this.disk = disk
+    this.outside = outside
     this.file = disk.open(FILE)
     this.slotAt = slotOf(disk, log)
     const bytes = disk.read(FILE) ?? NOTHING
@@ -78,7 +96,9 @@ export class Mark {
 
   /** The log is durable up to `location`. Throws what the system refuses. */
   advance(location: RecordLocation): void {
-    this.file.write(this.slotAt(location), this.slot * SLOT_EVERY_BYTES)
+    const bytes = this.slotAt(location)
+    this.file.write(bytes, this.slot * SLOT_EVERY_BYTES)
+    this.outside?.write(bytes, 0)
     if (this.isFlushDue) return
     this.isFlushDue = true
     this.disk.later(WAL_LIMITS.markFlushEveryMs, () => { if (this.closing === null) this.flush() })

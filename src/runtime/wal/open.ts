@@ -4,7 +4,7 @@ import type { Disk, RecordLocation, RecoveredRecord } from '../ports'
 import { corrupt, storageFailure, type OpenFailureCode } from './failures'
 import { readIdentity, writeIdentity, type Identity } from './identity'
 import { WAL_LIMITS } from './limits'
-import { createMark, isMarked, Mark } from './mark'
+import { checkOutside, createMark, isMarked, Mark, type OutsideMark } from './mark'
 import { ORIGIN_FILE, originBytes } from './origin'
 import { readRecords, recover, type Recovered } from './recover'
 import { listSegments, locationOf, SEGMENT_HEADER_BYTES, segmentHeader, segmentName, type LogId, type Segments } from './segment'
@@ -18,6 +18,7 @@ export interface OpenOptions {
   readonly segmentBytes?: number
   /** Whoever starts the node knows that it has run before: a folder without a log has lost it. */
   readonly hasLived?: boolean
+  readonly outside?: OutsideMark | undefined
   readonly nowMs: () => number
   /** A large log takes long to read: called now and then meanwhile. */
   readonly onProgress?: () => void
@@ -41,7 +42,9 @@ export function openLog(disk: Disk, options: OpenOptions): Result<OpenedWal, Ope
     if (!owned.ok) return owned
     const recovered = recover(disk, owned.value, options.onProgress)
     if (!recovered.ok) return recovered
-    const { records, torn } = recovered.value
+    const { records, torn, tail } = recovered.value
+    const newest = options.outside && owned.value !== undefined && tail ? checkOutside(disk, options.outside, owned.value, locationOf(tail.segment, tail.offset)) : ok()
+    if (!newest.ok) return newest
     const wal = startWal(disk, options, segmentBytes, recovered.value, owned.value)
     return ok({ wal, recovered: readRecords(disk, recovered.value), recoveredRecords: records, tornBytes: torn === null ? 0 : torn.to - torn.from })
   } catch (error) {
@@ -109,7 +112,7 @@ function startWal(disk: Disk, options: OpenOptions, segmentBytes: number, recove
   const tail = recovered.tail ?? { segment: 1, offset: SEGMENT_HEADER_BYTES, nextBatch: 1 }
   const end = locationOf(tail.segment, tail.offset)
   const log = known ?? giveId(disk, options, segments, end)
-  const mark = new Mark(disk, log)
+  const mark = new Mark(disk, log, options.outside?.file)
   mark.advance(end)
   return new Wal({ disk, log, mark, segments, firstBatches: recovered.firstBatches, tail, segmentBytes, nowMs: options.nowMs })
 }

@@ -16,7 +16,7 @@ export function changeMembers(member: Member, control: Control): ControlOutcome 
   if (roster.length + coming.length > NAMES_MAX) return refused('not-supported', `The cluster has had ${NAMES_MAX} members, and cannot remember more.`)
   if (!coming.every((seat) => isSeat(seat) && (stageOf(roster, seat.id) ?? 'member') === 'member')) return refused('not-supported', 'A new member needs a name that no member has had.')
   const cutOff = [...member.peers.values()].find((peer) => member.isSilent(peer) && control.changes.some((change) => change.kind === 'remove' && change.id === peer.id && change.isRunning))
-  if (cutOff) return refused('not-supported', `${cutOff.id} is cut off and may hold the only copy of some writes. Reconnect it first, or kill it to give them up.`)
+  if (cutOff) return refused('not-supported', `${cutOff.id} is cut off and may hold the only copy of some writes. Reconnect it first, or kill it and accept the loss.`)
   const at = (stage: Seat['stage']): Seat[] => going.map((id) => ({ id, address: '', stage }))
   member.learn([...coming, ...at('leaving')])
   // A member that can be heard hands on its last write first.

@@ -12,7 +12,7 @@ import { SANDBOX_LIMITS } from './limits'
 import type { LifeCode } from './node'
 import { choosePort } from './ports'
 
-export type MemberCode = ControlCode | LifeCode | 'protocol-unsupported' | 'wrong-state' | 'too-many' | 'not-caught-up' | 'not-found'
+export type MemberCode = ControlCode | LifeCode | 'protocol-unsupported' | 'wrong-state' | 'too-many' | 'not-caught-up' | 'may-lose-writes' | 'not-found'
 export type Changed = Result<{ readonly nodeId: string }, MemberCode>
 
 /** Starts a node that the group has not heard of, unless an earlier console has started it. The group does not have to wait for a node that runs. */
@@ -77,15 +77,20 @@ export function memberAddress(cluster: Cluster, nodeId: string): string {
   return `${host}:${port}`
 }
 
-export function removalOf(cluster: Cluster, id: string): MemberChange {
-  const state = cluster.node(id)?.state
-  return { kind: 'remove', id, ...(PROTOCOLS[cluster.protocol].leaderless === true && { isRunning: state === 'running' || state === 'paused' }) }
+/** True if the member may hold the only copy of acknowledged writes, and cannot hand them on. */
+export function risksWrites(cluster: Cluster, nodeId: string): boolean {
+  const state = cluster.node(nodeId)?.state
+  return state !== 'running' && state !== 'paused' && PROTOCOLS[cluster.protocol].acknowledgesAlone?.(cluster.file.options ?? {}, cluster.file.nodes.length) === true
 }
 
-export async function removeMember(cluster: Cluster, nodeId: string): Promise<Changed> {
+/** Without `acceptLoss` a member that dies meanwhile counts as running, so the group keeps it. */
+export const removalOf = (cluster: Cluster, id: string, acceptLoss = false): MemberChange =>
+  ({ kind: 'remove', id, ...(PROTOCOLS[cluster.protocol].leaderless === true && { isRunning: !(acceptLoss && risksWrites(cluster, id)) }) })
+
+export async function removeMember(cluster: Cluster, nodeId: string, acceptLoss = false): Promise<Changed> {
   if (cluster.file.nodes.length === 1) return fail('group-refused', 'The only node cannot be removed.', 'Delete the cluster instead.')
   const ask = async (): Promise<Result<null, ControlCode>> => {
-    const asked = await cluster.control({ kind: 'change-members', mode: 'auto', changes: [removalOf(cluster, nodeId)] })
+    const asked = await cluster.control({ kind: 'change-members', mode: 'auto', changes: [removalOf(cluster, nodeId, acceptLoss)] })
     // What the group does not know any more has gone before, unheard: only what is left of it here goes now.
     return !asked.ok && asked.error.code === 'no-such-member' ? ok(null) : asked
   }

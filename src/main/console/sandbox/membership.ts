@@ -5,14 +5,14 @@ import { fail, ok } from '../../../core/base'
 import { MEMBER_KINDS } from '../../../core/machine'
 import { derive } from '../../../core/observe'
 import { hasConfigurationGroup, PROTOCOLS, supported } from '../../../core/protocols'
-import { sandboxNodeId } from '../../../contract/fields'
+import { acceptLoss, sandboxNodeId } from '../../../contract/fields'
 import type { SandboxMemberChange } from '../../../contract/sandbox'
 import type { Work } from '../operations'
 import type { Place } from '../hosts'
 import type { Cluster } from './cluster'
 import { placeSchema } from './cluster-file'
 import { patiently, type ControlCode } from './controls'
-import { addMember, memberAddress, nextNode, removeMember, type Changed, type MemberCode } from './joining'
+import { addMember, memberAddress, nextNode, removeMember, risksWrites, type Changed, type MemberCode } from './joining'
 import { refillInPlace } from './refill'
 import { replacement, swapOf } from './replacement'
 import { committedAmong, hasCaughtUp, leaderOf } from './rollout-rules'
@@ -30,7 +30,10 @@ export async function changeMembers(cluster: Cluster, change: SandboxMemberChang
   if (!possible.ok) return possible
   const decided = change.kind === 'refill' ? await mayRefill(cluster, change.nodeId) : await mayDecide(cluster)
   if (!decided.ok) return decided
-  if (change.kind === 'replace' || (change.kind === 'refill' && changeable.ok)) return cluster.operations.start(replacement(cluster, swapOf(cluster, change.nodeId, host)))
+  if (change.kind !== 'add' && change.kind !== 'promote' && change.acceptLoss !== true && risksWrites(cluster, change.nodeId)) {
+    return fail('may-lose-writes', `${change.nodeId} is down, and may hold the only copy of acknowledged writes.`, 'Bring it back first. If it cannot come back, repeat this with --accept-loss.')
+  }
+  if (change.kind === 'replace' || (change.kind === 'refill' && changeable.ok)) return cluster.operations.start(replacement(cluster, { ...swapOf(cluster, change.nodeId, host), ...(change.acceptLoss && { acceptLoss: true }) }))
   if (change.kind === 'add') return cluster.operations.start(memberChange(cluster, { kind: 'add', by: nextNode(cluster), member: change.member ?? 'voter', ...(host && { host }) }))
   if (change.kind === 'remove') return cluster.operations.start(memberChange(cluster, change))
   return cluster.operations.start({ kind: change.kind, begin: () => (change.kind === 'promote' ? promoteMember(cluster, change.nodeId) : refillInPlace(cluster, change.nodeId)) })
@@ -39,14 +42,17 @@ export async function changeMembers(cluster: Cluster, change: SandboxMemberChang
 /** `by` is the name of the node that is added. */
 export const changeSchema = v.variant('kind', [
   v.object({ kind: v.literal('add'), by: sandboxNodeId, member: v.picklist(MEMBER_KINDS), host: v.exactOptional(placeSchema) }),
-  v.object({ kind: v.literal('remove'), nodeId: sandboxNodeId }),
+  v.object({ kind: v.literal('remove'), nodeId: sandboxNodeId, acceptLoss }),
 ])
 
 /** Asked for again it does what is left to do. `isResumed`: an earlier console may have done some of it, and a leader may have to be elected first. */
 export function memberChange(cluster: Cluster, change: v.InferOutput<typeof changeSchema>, isResumed = false): Work<{ readonly nodeId: string }, MemberCode> {
-  if (change.kind === 'remove') return { kind: 'remove', data: change, begin: () => (isResumed ? patiently(() => removeMember(cluster, change.nodeId)) : removeMember(cluster, change.nodeId)) }
+  if (change.kind === 'remove') {
+    const remove = () => removeMember(cluster, change.nodeId, change.acceptLoss)
+    return { kind: 'remove', data: change, begin: () => (isResumed ? patiently(remove) : remove()) }
+  }
   const { by, member, host } = change
-  return { kind: 'add', data: change, begin: () => addMember(cluster, by, member, { place: host && { host }, isResumed }), undo: () => removeMember(cluster, by) }
+  return { kind: 'add', data: change, begin: () => addMember(cluster, by, member, { place: host && { host }, isResumed }), undo: () => removeMember(cluster, by, true) }
 }
 
 function hasKindFor({ protocol }: Cluster, change: SandboxMemberChange): Result<null, 'protocol-unsupported'> {

@@ -14,7 +14,7 @@ import type { MemberCode } from './joining'
 import type { LifeCode } from './node'
 import { steadyMoment } from './steady-moment'
 
-export type RecoverCode = Exclude<MemberCode, 'too-many' | 'not-caught-up'> | 'still-quorate'
+export type RecoverCode = Exclude<MemberCode, 'too-many' | 'not-caught-up' | 'may-lose-writes'> | 'still-quorate'
 
 export interface Recovered {
   /** The survivor. */

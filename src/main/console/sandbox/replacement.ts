@@ -8,7 +8,7 @@ import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import { MEMBER_KINDS, type MemberChange } from '../../../core/machine'
 import { derive } from '../../../core/observe'
-import { sandboxNodeId } from '../../../contract/fields'
+import { acceptLoss, sandboxNodeId } from '../../../contract/fields'
 import type { MemberStep } from '../../../contract/operations'
 import type { Step, Work } from '../operations'
 import type { Place } from '../hosts'
@@ -20,7 +20,7 @@ import { SANDBOX_LIMITS } from './limits'
 import { committedAmong, hasCaughtUp, leaderOf } from './rollout-rules'
 
 /** `by` takes the place of `old`, and is of its kind. */
-export const swapSchema = v.object({ old: sandboxNodeId, by: sandboxNodeId, kind: v.picklist(MEMBER_KINDS), /** Where `by` runs; left out: where `old` does. */ host: v.exactOptional(placeSchema) })
+export const swapSchema = v.object({ old: sandboxNodeId, by: sandboxNodeId, kind: v.picklist(MEMBER_KINDS), acceptLoss, /** Where `by` runs; left out: where `old` does. */ host: v.exactOptional(placeSchema) })
 type Swap = v.InferOutput<typeof swapSchema>
 
 export const swapOf = (cluster: Cluster, old: string, host?: Place): Swap =>
@@ -34,7 +34,7 @@ export function replacement(cluster: Cluster, swap: Swap, isResumed = false): Wo
   return {
     kind: 'replace', data: swap,
     // A witness has nothing to catch up with: the group hears of it as the two are swapped.
-    undo: () => removeMember(cluster, by),
+    undo: () => removeMember(cluster, by, true),
     begin: () => (kind === 'witness' ? startJoining(cluster, by, kind, place) : addMember(cluster, by, 'learner', { place, isResumed })),
     steps: [
       { nodeId: by, from: kind === 'witness' ? 'changing' : 'catching-up', run: (at, forMs) => (at === 'changing' ? exchange(at, forMs) : catchUp(at, forMs)) },
@@ -70,7 +70,7 @@ function exchanging(cluster: Cluster, swap: Swap, isResumed: boolean): Step['run
     const changes: readonly MemberChange[] = [
       // A learner stays one.
       ...(kind === 'learner' ? [] : [{ kind: 'set' as const, id: by, address: memberAddress(cluster, by), member: kind, promote: false }]),
-      removalOf(cluster, old),
+      removalOf(cluster, old, swap.acceptLoss),
     ]
     const changed = await cluster.control({ kind: 'change-members', mode: kind === 'learner' ? 'auto' : 'joint', changes })
     if (changed.ok || (mayBeDone && changed.error.code === 'no-such-member')) return ok('done')

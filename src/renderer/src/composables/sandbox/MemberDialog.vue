@@ -63,6 +63,12 @@ const warnings = computed(() => (consequence.value === null ? [] : asking.value?
   ...(consequence.value.silent.length > 0 ? [t('lab.members.unanswered', { names: consequence.value.silent.join(', ') })] : []),
   ...(consequence.value.after.canLose < 1 ? [t('lab.members.small')] : []),
 ]))
+/** The member may hold the only copy of acknowledged writes, and cannot hand them on. */
+const risksWrites = computed(() => {
+  const [what, state] = [asking.value, props.sandbox.state.value]
+  const member = (confirmed.value ?? props.members).find(({ id }) => what !== null && 'nodeId' in what && id === what.nodeId)
+  return member !== undefined && member.reachability !== 'ok' && described.value.acknowledgesAlone?.(state?.options ?? {}, props.members.length) === true
+})
 
 function call(what: Asking): Promise<Result<{ readonly nodeId: string } | null>> {
   confirmed.value = props.members
@@ -72,7 +78,7 @@ function call(what: Asking): Promise<Result<{ readonly nodeId: string } | null>>
     case 'transfer': return props.sandbox.transfer(what.nodeId)
     case 'recover': return props.sandbox.recover(props.cluster)
     case 'add': return props.sandbox.changeMembers({ kind: 'add', member: what.member ?? 'voter', ...place })
-    default: return props.sandbox.changeMembers({ ...what, ...place })
+    default: return props.sandbox.changeMembers({ ...what, ...place, ...(risksWrites.value && { acceptLoss: true }) })
   }
 }
 </script>
@@ -80,7 +86,8 @@ function call(what: Asking): Promise<Result<{ readonly nodeId: string } | null>>
 <template>
   <PlanDialog
     v-if="asking" :title="t(`lab.members.titles.${wording}`, { name: named, cluster })" :text="t(`lab.members.texts.${text}`)" :confirm="t(`lab.members.confirms.${asking.kind}`)"
-    :type-name="asking.kind === 'recover' || critical ? cluster : undefined" :tolerates="tolerates" :warnings="warnings" :run="() => call(asking ?? { kind: 'add' })"
+    :type-name="asking.kind === 'recover' || critical || risksWrites ? cluster : undefined" :tolerates="tolerates"
+    :warnings="risksWrites ? [t('leaderless.givenUp', { name: named }), ...warnings] : warnings" :run="() => call(asking ?? { kind: 'add' })"
     :failed="t(`lab.members.failed.${asking.kind}`, { name: named })" :done="(changed) => t(`lab.members.done.${doneWording}`, { name: changed ? nameOf(changed.nodeId) : named })" @close="asking = null"
   >
     <template v-if="asking.kind === 'add' || asking.kind === 'replace'" #default="{ busy }">
