@@ -1,6 +1,6 @@
 /**
  * What three idle members cost together, unasked and while a console polls them, and how soon a leader that hangs or dies in the rest is replaced. Linux only.
- * Options: --protocol raft --seconds 10 --times 5
+ * Options: --protocol raft --seconds 10 --times 5 --after 60 (seconds from the start: a new process costs up to twice as much)
  */
 import fs from 'node:fs'
 import path from 'node:path'
@@ -14,10 +14,8 @@ import { failovers, withCluster } from './commit/failovers'
 const POLL_MS = 500
 /** Longer than members wait before they rest. */
 const IDLE_MS = 4_000
-/** V8 shrinks the heap of a new process once, after about 8 s. */
-const WARM_MS = 12_000
 
-const { values } = parseArgs({ options: { protocol: { type: 'string', default: 'raft' }, seconds: { type: 'string', default: '10' }, times: { type: 'string', default: '5' } } })
+const { values } = parseArgs({ options: { protocol: { type: 'string', default: 'raft' }, seconds: { type: 'string', default: '10' }, times: { type: 'string', default: '5' }, after: { type: 'string', default: '60' } } })
 
 function used(cluster: ProcessCluster) {
   const sum = { cpuNs: 0, wakes: 0, bytes: 0, atMs: performance.now() }
@@ -42,7 +40,7 @@ async function cost(cluster: ProcessCluster, isPolled: boolean) {
 }
 
 console.log(JSON.stringify(await withCluster(values.protocol as ProtocolName, async (cluster) => {
-  await sleep(WARM_MS)
+  await sleep(Number(values.after) * 1000)
   const each = { times: Number(values.times), idleMs: IDLE_MS }
   return {
     unasked: { ...await cost(cluster, false), budget: { cpuPercent: 1, bytesWritten: 0 } },

@@ -86,9 +86,11 @@ export class ConfigurationGroup {
 
   flush(): void {
     this.driver.flush()
-    const { appliedIndex } = this.driver.machine.status()
+    const { appliedIndex, isLeader } = this.driver.machine.status()
     if (appliedIndex === this.#toldIndex) return
     this.#toldIndex = appliedIndex
+    // The heartbeats of a read carry the decision to the others a tick sooner.
+    if (isLeader) this.driver.read(encodeQuery({ kind: 'place' }), () => undefined)
     for (const key of this.#options.keys) {
       const held = this.#ask({ kind: 'get', key })
       if (held?.kind === 'value') this.#options.told(key, held.value)

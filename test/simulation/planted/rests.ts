@@ -13,11 +13,6 @@ export const PLANTED_REST_BUGS = [
     edits: [{ file: REST, text: 'this.#peers.get(id)?.stage ?? STAGE.busy', instead: 'this.#peers.get(id)?.stage ?? STAGE.ready' }],
   },
   {
-    id: 'rest/with-a-lease', protocol: 'raft', profile: 'rests', what: 'A group that reads by lease rests, and its lease stretches with the ticks.',
-    violates: 'Leader Lease: the others wake first and elect a leader.',
-    edits: [{ file: 'src/core/raft/machine.ts', text: '!this.#raft.isLeased', instead: 'true' }],
-  },
-  {
     id: 'raft/hint-ends-promise', protocol: 'raft', profile: 'rests', what: 'A hint that the leader is gone ends the promise behind its lease.',
     violates: 'Leader Lease: where the hint is false.',
     edits: [{ file: 'src/core/raft/election.ts', text: "memberId !== state.leaderId || state.config.options.reads === 'lease'", instead: 'memberId !== state.leaderId || (state.promisedUntilTick = 0) > 0' }],

@@ -11,7 +11,7 @@ import { decodeMessage, encodeNumber } from './messages'
 import { isDiskStuck, meetPeers, sendHeartbeats, tickStuck } from './presence'
 import { read, serveReads, tickReads } from './reads'
 import { receive } from './receive'
-import { adopt, tickReconfiguration, told } from './reconfiguration'
+import { adopt, askIfEnded, tickReconfiguration, told } from './reconfiguration'
 import { encodeRecord, Recovery } from './records'
 import { commitAndReport, passOn, propose, tickReplication } from './replication'
 import { installed } from './snapshots'
@@ -79,6 +79,7 @@ export class OrderedMachine implements ProtocolMachine {
   gone(memberId: string): void {
     const peer = this.#state.peers.get(memberId)
     if (peer?.alive) peer.hasEnded = true
+    askIfEnded(this.#input())
   }
 
   receive(from: string, bytes: Uint8Array): string | null {
@@ -102,6 +103,8 @@ export class OrderedMachine implements ProtocolMachine {
 
   told(configuration: Uint8Array): void {
     told(this.#input(), configuration)
+    // The configuration group may have lost its leader with the same process. It tells again as soon as it has another.
+    askIfEnded(this.#state)
   }
 
   located(completion: unknown, locations: readonly RecordLocation[]): void {

@@ -21,14 +21,22 @@ function isBroken(state: OrderedState): boolean {
 
 /** Asks again with every heartbeat while there is a reason. Only members ask: no other is known to hold what is committed. */
 export function tickReconfiguration(state: OrderedState): void {
+  if (state.told.epoch > state.epoch.number) return
+  state.brokenTicks = state.epoch.isMember && isBroken(state) ? state.brokenTicks + 1 : 0
+  if (state.ticks - state.askedAtTick >= state.config.timing.heartbeatTicks) ask(state, state.brokenTicks > 0)
+}
+
+/** Asks without waiting for a heartbeat, if the process of a partner has just ended. */
+export function askIfEnded(state: OrderedState): void {
+  const { epoch, peers, isStranded } = state
+  if (state.told.epoch === epoch.number && epoch.isMember && !isStranded && epoch.partners.some((id) => peers.get(id)?.hasEnded)) ask(state, true)
+}
+
+function ask(state: OrderedState, cannotCommit: boolean): void {
   const { epoch, wish, ticks } = state
   const { configuration, joiner } = epoch
-  if (state.told.epoch > epoch.number) return
-  state.brokenTicks = epoch.isMember && isBroken(state) ? state.brokenTicks + 1 : 0
   const joins = joiner !== null && isReady(state, joiner) && !isGone(state, joiner) ? [joiner] : []
-  // The configuration group may have lost its leader with the same process, and has another within a few ticks.
-  const isUrgent = !state.isStranded && epoch.partners.some((id) => state.peers.get(id)?.hasEnded)
-  if ((state.brokenTicks === 0 && joins.length === 0 && wish === null) || ticks - state.askedAtTick < (isUrgent ? 1 : state.config.timing.heartbeatTicks)) return
+  if (!cannotCommit && joins.length === 0 && wish === null) return
   const members = survivors(state)
   if (members.length === 0) return
   const next: Configuration = { ...configuration, epoch: epoch.number + 1, members: [...members, ...joins], committed: Math.max(configuration.committed, state.log.committed) }
