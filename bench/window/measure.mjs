@@ -54,12 +54,13 @@ export async function tracedWithKeys(page, keys, work) {
     for (let i = 0; !done.signal.aborted; i++) await Promise.all([page.keyboard.press(keys[i % keys.length]), sleep(KEY_EVERY_MS)])
   }
   const rounds = () => page.evaluate(() => [globalThis.quorateRounds, performance.now()])
-  let roundsPerSecond = 0
+  let [roundsPerSecond, keptUp] = [0, false]
   const trace = await traced(page, async () => {
     const before = await rounds()
     await Promise.all([press(), work().finally(() => done.abort())])
     const after = await rounds()
+    keptUp = await page.evaluate(() => !globalThis.document.body.textContent.includes('console is behind'))
     roundsPerSecond = rounded((1000 * (after[0] - before[0])) / (after[1] - before[1]))
   })
-  return { ...trace, roundsPerSecond, keyToPaintMs: percentile(await page.evaluate(() => globalThis.keyDelays), 0.95) }
+  return { ...trace, roundsPerSecond, keptUp, keyToPaintMs: percentile(await page.evaluate(() => globalThis.keyDelays), 0.95) }
 }

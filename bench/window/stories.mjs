@@ -8,8 +8,7 @@ const EVENTS = 100_000
 const DRAG = { stops: 24, movesBetween: 6 }
 
 const beside = (value, budget) => ({ value, budget, met: value <= budget })
-const keys = ({ keyToPaintMs }) => ({ keyToPaintP95Ms: beside(keyToPaintMs, 100) })
-const stamp = (page, name) => page.evaluate((text) => console.timeStamp(text), name)
+const keys = ({ keyToPaintMs, keptUp }) => ({ keptUp, keyToPaintP95Ms: beside(keyToPaintMs, 100) })
 const painted = (page) => page.evaluate(() => new Promise((resolve) => globalThis.requestAnimationFrame(() => setTimeout(resolve))))
 /** Cheaper for the page than a locator, whose script would be counted. */
 const until = (page, selector) => page.evaluate(async (wanted) => {
@@ -70,11 +69,24 @@ async function events(page, open) {
   return { rowsReached: { value: reached, atLeast: EVENTS, met: reached >= EVENTS }, longestTaskMs: beside(trace.longestTaskMs, 50), ...keys(trace) }
 }
 
-/** An answer is whole when every row in sight shows the moment under the pointer. */
+/** Runs in the page. */
+function stampNextMove() {
+  const frame = () => new Promise((resolve) => globalThis.requestAnimationFrame(resolve))
+  const afterFrame = () => frame().then(() => globalThis.scheduler.postTask(() => undefined, { priority: 'user-blocking' }))
+  globalThis.rowsFilled = new Promise((resolve) => globalThis.addEventListener('pointermove', resolve, { once: true, capture: true })).then(async () => {
+    console.timeStamp('moved')
+    await afterFrame()
+    console.timeStamp('answered')
+    if (!globalThis.document.querySelector('.time-bar.at')) throw new Error('The time bar did not move.')
+    while (globalThis.document.querySelector('tr[aria-busy=true]')) await afterFrame()
+    console.timeStamp('filled')
+  })
+}
+
+/** The answer is the frame with the ranks, counts and strips of the moment under the pointer. The sentences and figures of all rows in sight follow. */
 async function timeBar(page, open) {
   await open('hundred', '/')
-  await page.locator('.time-bar').getByRole('combobox').click()
-  await page.getByRole('option', { name: '1 d', exact: true }).click()
+  await page.locator('.time-bar').getByRole('combobox').selectOption({ label: '1 d' })
   await sleep(SETTLE_MS)
   const { x, y, width, height } = await page.locator('.track').boundingBox()
   const session = await page.context().newCDPSession(page)
@@ -85,15 +97,17 @@ async function timeBar(page, open) {
   const trace = await tracedWithKeys(page, ['Shift'], async () => {
     for (let stop = 1; stop <= DRAG.stops; stop++) {
       await moveTo(stop - 1 / DRAG.movesBetween, DRAG.movesBetween - 1)
-      await stamp(page, 'moved')
+      await page.evaluate(stampNextMove)
       await moveTo(stop, 1)
-      await until(page, '.shell:has(.time-bar.at) tbody:not(:has([aria-busy=true]))')
-      await stamp(page, 'answered')
+      await page.evaluate(() => globalThis.rowsFilled)
       heaps.push((await session.send('Runtime.getHeapUsage')).usedSize / 1e6)
     }
   })
-  const answers = trace.spans('moved', 'answered')
-  return { answerP95Ms: beside(percentile(answers, 0.95), 100), answerMedianMs: percentile(answers, 0.5), heapMegabytes: beside(percentile(heaps, 1), 200), longestTaskMs: trace.longestTaskMs, ...keys(trace) }
+  const [answers, rows] = [trace.spans('moved', 'answered'), trace.spans('moved', 'filled')]
+  return {
+    answerP95Ms: beside(percentile(answers, 0.95), 100), allRowsP95Ms: beside(percentile(rows, 0.95), 100), allRowsMedianMs: percentile(rows, 0.5),
+    heapMegabytes: beside(percentile(heaps, 1), 200), longestTaskMs: trace.longestTaskMs, ...keys(trace),
+  }
 }
 
 export const STORIES = { overview, topology, events, timeBar }

@@ -13,7 +13,9 @@ const LIMITS = {
   stretchMs: 120_000, stretchObservations: 1_200, changesMax: 5_000,
   /** While the past is played, a row gets what it shows in this time. */
   playedMs: 10_000,
-  fetchesAtOnceMax: 8,
+  fetchesAtOnceMax: 16,
+  /** Rows that have come wait at most this long for the others, so that one frame shows them all. */
+  gatherMs: 200,
   /** The time bar rests after this time. Then the clusters out of sight are fetched too, for their rank. */
   restMs: 400,
 } as const
@@ -48,7 +50,11 @@ export function useRecordings(membersOf: (clusterId: string) => number) {
   const rests = useResting(() => time.viewMs)
   let shelf = new Shelf()
   const shown = shallowReactive(new Map<string, readonly Recording[]>())
-  const show = useFrame(() => shelf.byCluster.forEach((recordings, clusterId) => shown.set(clusterId, recordings)))
+  let gatheredSinceMs: number | null = null
+  const show = useFrame(() => {
+    gatheredSinceMs = null
+    shelf.byCluster.forEach((recordings, clusterId) => shown.set(clusterId, recordings))
+  })
   /** Why the last fetch for a cluster failed. */
   const failures = shallowReactive(new Map<string, Failure>())
   const fetching = new Set<string>()
@@ -72,9 +78,10 @@ export function useRecordings(membersOf: (clusterId: string) => number) {
     if (result.ok) {
       failures.delete(clusterId)
       into.add(clusterId, { ...createRecording(result.value.base, result.value.changes, fromMs, untilMs, earlier), isOfStretch })
-      show()
     } else failures.set(clusterId, result.error)
-    fetchMissing()
+    if (isOfStretch || fetching.size <= LIMITS.fetchesAtOnceMax / 2) fetchMissing()
+    gatheredSinceMs ??= performance.now()
+    if (isOfStretch || fetching.size === 0 || performance.now() - gatheredSinceMs >= LIMITS.gatherMs) show()
   }
 
   function fetchMissing(): void {

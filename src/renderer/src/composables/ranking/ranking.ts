@@ -20,20 +20,21 @@ const rankOf = (status: Status | null): Rank => ({ need: status?.need ?? 'watch'
 export const useRanking = defineStore('ranking', () => {
   const [clusters, moments, time, alerts, silences, incidents] = [useClusters(), useMoments(), useTime(), useAlerts(), useSilences(), useIncidents()]
   const firing = computed(() => Map.groupBy((time.isLive ? (alerts.active ?? []) : []).filter(({ phase }) => phase === 'firing'), ({ clusterId }) => clusterId))
+  const open = computed(() => Map.groupBy(incidents.all.filter((each) => isOpenAt(each, time.viewMs)), ({ clusterId }) => clusterId))
 
   /** What the members say, and what only their hosts know. A cluster with an open incident is not well. Null until something is known. */
   function statusOf(clusterId: string): Status | null {
     const found = moments.derivationOf(clusterId).value
     const ofHost = firing.value.get(clusterId)?.find(({ code }) => code.startsWith('host-'))
     if (found?.need !== 'well' || found.state !== 'quorate') return found
-    if (ofHost === undefined) return incidents.of(clusterId).some((each) => isOpenAt(each, time.viewMs)) ? { state: found.state, need: 'watch', sentence: found.sentence } : found
+    if (ofHost === undefined) return open.value.has(clusterId) ? { state: found.state, need: 'watch', sentence: found.sentence } : found
     return { state: found.state, need: 'watch', sentence: { ...found.sentence, rest: (found.sentence.rest ?? []).toSpliced(1, 0, ofHost.sentence) } }
   }
   function isSilenced(clusterId: string): boolean {
     const inForce = silences.of(clusterId).filter((each) => isInForce(each, time.atMs))
     if (quietUntilMs(inForce, { clusterId, nodeId: null, peerId: null, code: null }) !== null) return true
     const quiet = firing.value.get(clusterId)?.map(({ silencedUntilMs }) => silencedUntilMs !== null)
-      ?? incidents.of(clusterId).filter((each) => isOpenAt(each, time.viewMs)).map((each) => each.isSilenced)
+      ?? (open.value.get(clusterId) ?? []).map((each) => each.isSilenced)
     return quiet.length > 0 && quiet.every(Boolean)
   }
 
@@ -41,7 +42,7 @@ export const useRanking = defineStore('ranking', () => {
   function pastRank(clusterId: string): Rank {
     const status = statusOf(clusterId)
     if (moments.statusOf(clusterId).value !== 'loading') return rankOf(status)
-    const needs = incidents.of(clusterId).filter((each) => isOpenAt(each, time.viewMs)).map(({ need }) => need)
+    const needs = (open.value.get(clusterId) ?? []).map(({ need }) => need)
     if (needs.length === 0 && status !== null && ['stopped', 'unknown', 'behind'].includes(status.state)) return rankOf(status)
     return { need: needs.includes('needs-you') ? 'needs-you' : (needs[0] ?? 'well'), hasNoQuorum: false, isStopped: false }
   }

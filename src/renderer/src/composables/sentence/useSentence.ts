@@ -6,6 +6,9 @@ import { useFormat } from '../format/format'
 export const sentencePath = (key: string): string => `sentences.${key.replaceAll('.', '·')}`
 
 const SHORT_MS = 1_000
+const TEXTS_KEPT_MAX = 2_000
+/** By language and sentence: many rows say the same, again and again. */
+const texts = new Map<string, string>()
 
 /** A sentence within a sentence is not told within itself. */
 const without = (parameters: Sentence['parameters'], key: string): Sentence['parameters'] => Object.fromEntries(Object.entries(parameters).filter(([name]) => name !== key))
@@ -29,5 +32,12 @@ export function useSentence(): (sentence: Sentence) => string {
     }
     return i18n.t(path, values, counted(parameters) ?? 2)
   }
-  return (first) => [first, ...(first.rest ?? [])].map(({ key, parameters }) => tell(key, parameters)).join(' ').replaceAll('。 ', '。')
+  const recall = (key: string, parameters: Sentence['parameters']): string => {
+    const name = JSON.stringify([i18n.locale.value, key, parameters])
+    const text = texts.get(name) ?? tell(key, parameters)
+    if (texts.size >= TEXTS_KEPT_MAX) texts.clear()
+    if (text !== key) texts.set(name, text)
+    return text
+  }
+  return (first) => [first, ...(first.rest ?? [])].map(({ key, parameters }) => recall(key, parameters)).join(' ').replaceAll('。 ', '。')
 }

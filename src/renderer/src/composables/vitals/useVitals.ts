@@ -1,5 +1,5 @@
 /** Lines and values of some rows. The charts below the caller share one crosshair and one stretch of time, which stands still while it is read. */
-import { computed, type Ref } from 'vue'
+import { computed, shallowRef, watch, type Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown, unknown, type Measured, type UnknownReason } from '../../../../core/observation'
 import { highestOf, niceCeiling, pointAt, usualHighestOf, type ChartPoint, type ChartSeries, type ChartTone } from '../charts/points'
@@ -60,6 +60,10 @@ export function useVitals(clusterId: string, rows: Readonly<Ref<readonly Row[]>>
   const metrics = computed(() => ['up' as const, ...rows.value.map(({ metric }) => metric)])
   const pointsMax = (): number => Math.max(LIMITS.pointsMin, Math.min(LIMITS.pointsMax, Math.floor(LIMITS.allPointsMax / metrics.value.length / charted.value.length)))
   const { series, failure } = useSeries(clusterId, metrics, range, () => (isSample.value ? charted.value.map(({ id }) => id) : null), pointsMax)
+  // Live, the axis moves when the points come, so that a chart is drawn once for both.
+  const read = shallowRef(range.value)
+  watch([series, failure, () => time.isLive], () => (read.value = range.value), { flush: 'sync' })
+  const drawn = computed(() => (time.isLive ? read.value : range.value))
   const points = computed(() => {
     const byMember = [...Map.groupBy(series.value ?? [], ({ key }) => key.nodeId)]
     return new Map(rows.value.map((row) => [row.id, new Map(byMember.map(([nodeId, its]) => [nodeId, pointsOf(row, its)]))]))
@@ -96,7 +100,7 @@ export function useVitals(clusterId: string, rows: Readonly<Ref<readonly Row[]>>
     const compared = Math.max(...charts.map(({ row, highest }) => (row.percentile ? highest : 0)))
     return charts.map((chart) => ({ ...chart, ceiling: ceilingAbove(chart.row, chart.row.percentile ? compared : chart.highest) }))
   }
-  return { members, charted, range, crosshair, failure, isLoading: computed(() => series.value === null && failure.value === null), cellsOf, whyNone, chartsOf }
+  return { members, charted, range: drawn, crosshair, failure, isLoading: computed(() => series.value === null && failure.value === null), cellsOf, whyNone, chartsOf }
 }
 
 export function useVitalWords(clusterId: string) {

@@ -22,13 +22,15 @@ const what = computed(() => {
   return i18n.te(`events.alerts.${props.event.kind}`) ? t(`events.alerts.${props.event.kind}`, { what: said }) : said
 })
 const kindText = computed(() => (i18n.te(`events.kinds.${props.event.kind}`) ? t(`events.kinds.${props.event.kind}`) : props.event.kind))
+const severity = computed(() => props.event.severity)
+const words = computed(() => ({ goTo: t('events.goTo'), severity: t(`alerts.severity.${severity.value}`) }))
 </script>
 
 <template>
-  <button type="button" class="event" :class="[event.severity, { day, current }]" :title="t('events.goTo')" @click="emit('open', event.atMs)">
+  <button type="button" class="event" :class="[event.severity, { day, current }]" :title="words.goTo" @click="emit('open', event.atMs)">
     <span class="date">{{ day ? dayText : '' }}</span>
     <time class="at mono" :datetime="new Date(event.atMs).toISOString()">{{ format.clock(event.atMs) }}<small>.{{ millis }}</small></time>
-    <span class="mark"><component :is="icon" :size="14" aria-hidden="true" /><span class="visually-hidden">{{ t(`alerts.severity.${event.severity}`) }}</span></span>
+    <span class="mark"><component :is="icon" :size="14" aria-hidden="true" /><span class="visually-hidden">{{ words.severity }}</span></span>
     <span class="who">{{ name ?? '' }}</span>
     <span class="what">{{ what }}</span>
     <span class="kind">{{ kindText }}</span>

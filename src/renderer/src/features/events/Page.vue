@@ -25,6 +25,7 @@ const members = computed(() => derivation.value?.topology.nodes ?? [])
 const nameOf = (id: string | null): string | null => (id === null ? null : (members.value.find((node) => node.id === id)?.name ?? id))
 
 const ROW_PX = 30
+const OVERSCAN_ROWS = 4
 const NEAR_END_ROWS = 40
 const filters = shallowRef<Filters>(NO_FILTERS)
 const scroller = useTemplateRef<HTMLElement>('scroller')
@@ -41,9 +42,11 @@ const foldedIds = shallowRef<readonly string[]>([])
 const lines = computed(() => linesOf(rows.value, incidents.of(props.clusterId), foldedIds.value))
 
 const virtual = useVirtualizer(computed(() => ({
-  count: lines.value.length, getScrollElement: () => scroller.value, estimateSize: () => ROW_PX, overscan: 6,
+  count: lines.value.length, getScrollElement: () => scroller.value, estimateSize: () => ROW_PX, overscan: OVERSCAN_ROWS,
 })))
 const items = computed(() => virtual.value.getVirtualItems().map((item) => ({ ...item, line: lines.value.at(item.index) })))
+/** Rows that scroll in take over the elements of rows that scroll out. */
+const elements = computed<number>((before = 0) => (items.value.length > before ? items.value.length + OVERSCAN_ROWS + 1 : before))
 /** The newest row at or before the moment shown. */
 const currentId = computed(() => (time.viewMs === null ? null : (rows.value.find((row) => row.atMs <= (time.viewMs ?? 0))?.id ?? null)))
 
@@ -110,7 +113,7 @@ useKeys(() => t('events.title'), () => [
     <EmptyState v-else-if="rows.length === 0 && !events.failure.value" :icon="History" :title="t('events.none')" :text="t('events.noneHint')" />
     <div v-else ref="scroller" class="scroller" role="region" tabindex="-1" :aria-label="t('events.title')" @scroll.passive="onScroll" @keydown="onKey">
       <ul class="rows" :style="{ height: `${virtual.getTotalSize()}px` }">
-        <li v-for="{ line, ...item } of items" :key="line?.key ?? item.index" class="row" :class="line?.incident?.need" :data-index="item.index" :aria-setsize="lines.length" :aria-posinset="item.index + 1" :style="{ transform: `translateY(${item.start}px)` }">
+        <li v-for="{ line, ...item } of items" :key="item.index % elements" class="row" :class="line?.incident?.need" :data-index="item.index" :aria-setsize="lines.length" :aria-posinset="item.index + 1" :style="{ transform: `translateY(${item.start}px)` }">
           <EventRow v-if="line?.event" :event="line.event" :name="nameOf(line.event.nodeId)" :day="line.day" :current="line.event.id === currentId" @open="open" />
           <IncidentRow v-else-if="line" :incident="line.incident" :view-ms="time.viewMs" :folded="foldedIds.includes(line.incident.id)" @toggle="foldedIds = toggled(foldedIds, $event)" />
         </li>
@@ -129,7 +132,7 @@ useKeys(() => t('events.title'), () => [
 .pad { padding: var(--space-4); }
 .scroller { flex: 1; min-height: 0; overflow-y: auto; overflow-anchor: none; }
 .rows { position: relative; }
-.row { position: absolute; inset: 0 0 auto; }
+.row { position: absolute; inset: 0 0 auto; height: 30px; contain: size layout; }
 .needs-you, .watch { background: var(--surface-2); box-shadow: inset 3px 0 var(--state-risk); }
 .needs-you { box-shadow: inset 3px 0 var(--state-lost); }
 .waiting { position: absolute; z-index: 1; left: 50%; bottom: var(--space-4); transform: translateX(-50%); }

@@ -5,8 +5,8 @@ import { diff } from '../../../../core/base'
 import { kindsOf, startsDay } from './model'
 
 export type Line =
-  | { readonly key: string; readonly incident: Incident; readonly event: null }
-  | { readonly key: string; readonly incident: Incident | null; readonly event: RecordedEvent; readonly day: boolean }
+  | { readonly incident: Incident; readonly event: null }
+  | { readonly incident: Incident | null; readonly event: RecordedEvent; readonly day: boolean }
 
 const LIMITS = {
   /** The event of a cause is written about when its incident begins. */
@@ -58,9 +58,9 @@ export function linesOf(events: readonly RecordedEvent[], incidents: readonly In
     length: order.length,
     at: (index) => {
       const found = order[index]
-      if (found === undefined || 'parts' in found) return found && { key: `# ${found.id}`, incident: found, event: null }
+      if (found === undefined || 'parts' in found) return found && { incident: found, event: null }
       const above = eventAbove(index)
-      return { key: String(found.id), incident: owners.get(found) ?? null, event: found, day: startsDay([...above, found], above.length) }
+      return { incident: owners.get(found) ?? null, event: found, day: startsDay([...above, found], above.length) }
     },
   }
 }

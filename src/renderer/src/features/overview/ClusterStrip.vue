@@ -43,7 +43,7 @@ const titleOf = ({ kind, fromMs, reason }: Stretch & { reason: string }): string
 </template>
 
 <style scoped>
-.strip { position: relative; height: 16px; }
+.strip { position: relative; height: 16px; contain: size layout; }
 .strip > * { position: absolute; bottom: 3px; }
 button::after { content: ''; position: absolute; inset: -4px; }
 button[data-kind='needs-you'] { z-index: 1; }

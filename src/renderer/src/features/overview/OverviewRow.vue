@@ -41,6 +41,7 @@ const margin = computed(() => {
   if (configuration ?? store) return t('overview.short', { n: needed - agreeing })
   return answering < needed ? t('overview.short', { n: needed - answering }) : t('overview.noLeader')
 })
+const cells = useSteady(() => ({ requests: typeset(figures.value.requests), commit: typeset(figures.value.commit, 1), lag: typeset(figures.value.lag) }))
 const ofDay = computed(() => incidents.of(cluster.value.id).filter(({ sinceMs, untilMs }) => sinceMs <= props.axis.toMs && (untilMs ?? Infinity) > props.axis.toMs - 24 * HOUR_MS))
 const count = computed(() => ofDay.value.filter(({ isSilenced }) => !isSilenced).length)
 const silenced = computed(() => ofDay.value.length - count.value)
@@ -60,9 +61,9 @@ const silenced = computed(() => ofDay.value.length - count.value)
     <td><StateSentence class="clipped now" :sentence="status?.sentence" :title="title" /></td>
     <td data-leaves="last"><ClusterStrip :cluster="cluster" :axis="axis" @open="$emit('open', $event)" /></td>
     <FigureCell class="margin" data-leaves="second" :value="margin" />
-    <FigureCell data-leaves="second" :value="typeset(figures.requests)" />
-    <FigureCell data-leaves="first" :value="typeset(figures.commit, 1)" />
-    <FigureCell data-leaves="first" :value="typeset(figures.lag)" />
+    <FigureCell data-leaves="second" :value="cells.requests" />
+    <FigureCell data-leaves="first" :value="cells.commit" />
+    <FigureCell data-leaves="first" :value="cells.lag" />
     <td class="end" data-leaves="first" :class="{ faint: count === 0 }">
       {{ count }}
       <small v-if="silenced > 0" class="quiet" :title="t('overview.needs.silenced')">+{{ silenced }}<BellOff :size="11" role="img" :aria-label="t('overview.needs.silenced')" /></small>

@@ -13,7 +13,12 @@ export function useHeard({ id: clusterId, createdAtMs }: ClusterInfo, axis: () =
   const stretches = shallowRef<readonly Stretch[]>([])
   let timer: ReturnType<typeof setTimeout> | undefined
   let latest: Span | undefined
+  let movedAtMs = 0
+  const readSoon = (): void => void (timer ??= setTimeout(() => void read(), READ.afterMsMin + Math.random() * READ.spreadMs))
   async function read(): Promise<void> {
+    timer = undefined
+    // While the time bar is dragged, the console is left to the rows' own moments.
+    if (performance.now() - movedAtMs < READ.afterMsMin) return readSoon()
     const span = (latest = { fromMs: Math.floor(axis().fromMs), toMs: Math.ceil(axis().toMs) })
     const filter = { clusterId, nodeIds: [], kinds: [STOPPED, STARTED], severities: [], text: '', fromMs: null, toMs: span.toMs }
     const [up, switches] = await Promise.all([
@@ -23,9 +28,8 @@ export function useHeard({ id: clusterId, createdAtMs }: ClusterInfo, axis: () =
     if (span === latest) stretches.value = stretchesOf({ ...span, fromMs: Math.max(span.fromMs, createdAtMs) }, up.ok ? up.value.series : [], switches.ok ? switches.value.events : [])
   }
   watch([() => Math.floor(axis().toMs / READ.everyMs), () => connection.state], () => {
-    // While the time bar is dragged, the console is left to the rows' own moments.
-    clearTimeout(timer)
-    if (connection.state === 'connected') timer = setTimeout(() => void read(), READ.afterMsMin + Math.random() * READ.spreadMs)
+    movedAtMs = performance.now()
+    if (connection.state === 'connected') readSoon()
   }, { immediate: true })
   onScopeDispose(() => clearTimeout(timer))
   return stretches

@@ -1,12 +1,11 @@
 <script setup lang="ts">
 /** Six small charts of the most telling vitals, with one stretch of time and one crosshair. A press opens that row of the Health page. */
-import { computed, shallowRef } from 'vue'
+import { computed, defineAsyncComponent, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink, useRouter } from 'vue-router'
 import { isUnknown, vitalOf } from '../../../../core/observation'
 import { useClusterMoment, useDerivation, useTime } from '../../composables'
 import TimeAxis from '../../composables/charts/TimeAxis.vue'
-import TimeChart from '../../composables/charts/TimeChart.vue'
 import { useMarks } from '../../composables/charts/useMarks'
 import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
 import { wholeOf } from '../../composables/vitals/model'
@@ -14,10 +13,12 @@ import { DATABASE, recentRows, type Row } from '../../composables/vitals/rows'
 import { useForecast } from '../../composables/vitals/useForecast'
 import { useVitals, useVitalWords } from '../../composables/vitals/useVitals'
 
+/** The drawing does not wait for the library of the charts. */
+const TimeChart = defineAsyncComponent(() => import('../../composables/charts/TimeChart.vue'))
 const ROWS = [...['requests', 'flush', 'commit', 'pending', 'answer'].flatMap((id) => recentRows('p99').filter((row) => row.id === id)), DATABASE]
 /** Below two, so that even the shortest stretch has whole minutes: times with seconds would overlap. */
 const TICKS_MAX = 1.9
-const LINES_MAX = 12
+const LINES_MAX = 9
 /** The charts of a cluster that is well and has no requests move on this often, once they have lines. */
 const IDLE_EVERY_MS = 15_000
 
@@ -69,7 +70,7 @@ const tiles = computed(() => charts.value.map(({ row, ...chart }) => {
           bare :label="titleOf(row)" :series="lines" :from-ms="range.fromMs" :to-ms="range.toMs" :locale="locale" :moment-ms="time.viewMs" :ceiling-at-least="ceiling" :marks="marks"
           :cuts-peaks="row.percentile !== undefined" :format-value="formatValue" :no-value-text="t('page.noValue')" @seek="time.goTo" @click="router.push(to)"
         />
-        <TimeAxis :range="range" :ticks-max="TICKS_MAX" :locale="locale" />
+        <TimeAxis class="axis" :range="range" :ticks-max="TICKS_MAX" :locale="locale" />
       </template>
     </div>
     <p v-if="charted.length < members.length" class="which none">{{ t('many.charted', { count: members.length, names: charted.map(({ name }) => name).join(', ') }) }}</p>
@@ -84,6 +85,7 @@ const tiles = computed(() => charts.value.map(({ row, ...chart }) => {
 .some { position: relative; padding-bottom: 20px; }
 .which { position: absolute; inset: auto var(--space-3) 2px; white-space: nowrap; }
 .tile { display: grid; grid-template: auto minmax(0, 1fr) auto / minmax(0, 1fr); min-height: 0; padding: var(--space-2) var(--space-3) 2px; }
+.axis { grid-row: 3; }
 .tile + .tile { border-left: 1px solid var(--line); }
 a { display: grid; grid-template: auto 24px / auto minmax(0, 1fr); column-gap: var(--space-2); align-items: baseline; color: var(--text-3); text-decoration: none; white-space: nowrap; }
 a:hover .title { text-decoration: underline; }

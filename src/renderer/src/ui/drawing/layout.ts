@@ -178,8 +178,11 @@ export function blockLayout(nodes: readonly LayoutNode[], room: Room, cell: numb
   return { kind: 'blocks', ...best, regions: regionsOf(nodes, best.points, (places) => ({ x: Math.min(...places.map((place) => place.x)), y: Math.min(...places.map((place) => place.y)) - cell * 0.72 })) }
 }
 
+/** The name of a domain stands between the blocks. */
+const GAP_PX_MIN = 44
+
 function arrange(blocks: readonly Block[], perRow: number, cell: number): Pick<Layout, 'width' | 'height' | 'points'> {
-  const gap = cell * 0.9
+  const gap = Math.max(cell * 0.9, GAP_PX_MIN)
   const points = new Map<string, Point>()
   let [x, y, rowHeight, width] = [gap, gap, 0, 0]
   blocks.forEach((block, at) => {

@@ -198,6 +198,11 @@ function paintNodes(context: CanvasRenderingContext2D, { layout, nodes, found, s
     context.lineTo(point.x + 4, point.y - 4)
   }
   context.stroke()
+  context.fillStyle = palette.ground
+  for (const node of nodes) {
+    const point = node.glyph === 'paused' ? layout.points.get(node.id) : undefined
+    if (point) for (const left of [-4, 1]) context.fillRect(point.x + left, point.y - 4, 3, 8)
+  }
   for (const id of [selected, cursor, ...(found !== null && found.size <= RINGED_MAX ? found : [])]) {
     const point = id === null ? undefined : layout.points.get(id)
     if (!point) continue
@@ -212,8 +217,9 @@ function paintNodes(context: CanvasRenderingContext2D, { layout, nodes, found, s
 function coloursOf(node: DrawingNode, palette: Palette): readonly [fill: string, stroke: string] {
   if (node.glyph === 'leader' || node.glyph === 'primary') return [palette.leader, palette.leader]
   if (node.glyph === 'down') return [palette.ground, palette.lost]
+  if (node.glyph === 'paused') return [palette.text, palette.text]
   if (node.glyph === 'candidate') return [palette.shape, palette.risk]
-  if (['unknown', 'paused', 'stopped', 'deposed'].includes(node.glyph) || node.stale) return [palette.ground, palette.unknown]
+  if (['unknown', 'stopped', 'deposed'].includes(node.glyph) || node.stale) return [palette.ground, palette.unknown]
   return [palette.shape, node.epoch === null ? palette.line : (palette.epochs[epochVariable(node.epoch)] ?? palette.line)]
 }
 
