@@ -46,7 +46,7 @@ async function topology(page, open) {
   })
   const frames = trace.scriptByFrame
   return {
-    roundsPerSecond: trace.roundsPerSecond, firstDrawingMs: beside(rounded(first.spans('begin', 'end')[0]), 500), scriptPerFrameMs: beside(rounded(sum(frames) / frames.length), 8),
+    roundsPerSecond: trace.roundsPerSecond, firstDrawingMs: beside(rounded(first.spans('begin', 'end')[0]), 500), meanScriptPerFrameMs: beside(rounded(sum(frames) / frames.length), 8),
     frames: { count: frames.length, medianMs: percentile(frames, 0.5), p95Ms: percentile(frames, 0.95), longestMs: percentile(frames, 1) }, longestTaskMs: trace.longestTaskMs, ...keys(trace),
   }
 }

@@ -8,6 +8,9 @@ import { useConsole } from '../connection/console'
 import { useFrame } from './useFrame'
 import { differ } from './useSteady'
 
+/** A page that reads changes this late skips them and asks for all views again, at most this often. */
+const LATE_MS = 6_000
+
 /** Whether more than figures changed. A patch leaves the parts that it does not change identical. */
 const isNews = (before: ClusterDerivation, after: ClusterDerivation): boolean =>
   differ([before], [after], ['state', 'need', 'margin']) || differ(before.issues, after.issues, ['key']) || differ(before.topology.links, after.topology.links, ['state'])
@@ -30,20 +33,23 @@ export function useLiveViews(): ReadonlyMap<string, ClusterView> {
 
   // Only changes come. Where one was missed, all views are asked for again.
   const open = (): (() => void) => client.open('clusters.views', {}, ({ clusterId, patch, isPartial }, missed) => {
-    if (missed > 0) {
-      close()
-      return void (close = open())
-    }
+    if (missed > 0) return reopen()
     const view = applyPatch(partial.get(clusterId) ?? heard.get(clusterId), patch) as ClusterView
     if (isPartial) return void partial.set(clusterId, view)
     partial.delete(clusterId)
     heard.set(clusterId, view)
+    if (Date.now() - Math.max(openedAtMs, view.moment.atMs) > LATE_MS) reopen()
     const before = shown.get(clusterId)?.derivation
     if (before && nowMs.value - before.atMs <= view.thresholds.staleAfterMs && !isNews(before, view.derivation)) return
     news.add(clusterId)
     showNews()
   })
-  let close = open()
+  let [close, openedAtMs] = [open(), Date.now()]
+  function reopen(): void {
+    close()
+    close = open()
+    openedAtMs = Date.now()
+  }
   onScopeDispose(() => close())
   return shown
 }

@@ -20,6 +20,8 @@ export function reignOf(derivation: ClusterDerivation): string | null {
 }
 
 const BY_NAME = new Intl.Collator('en', { numeric: true })
+const NAMES_MAX = 20
+const listed = (names: readonly string[]): string => [...names.slice(0, NAMES_MAX), ...(names.length > NAMES_MAX ? [`+${names.length - NAMES_MAX}`] : [])].join(', ')
 
 /**
  * Names a further figure of a member in words. `known` gives the words for a key, or null. An engine may put its own name before a known key, and a
@@ -46,7 +48,7 @@ export function saidBy(observation: NodeObservation, nameOf: (id: string) => str
       { key: 'role', value: told(group.role, String) },
       { key: 'epoch', value: told(group.fence, fenceText) },
       { key: 'leader', value: told(group.leaderId, (id) => (id === null ? '∅' : nameOf(id))) },
-      { key: 'members', value: told(group.members, (members) => members.map((member) => member.name || member.id).sort(group.route ? () => 0 : BY_NAME.compare).join(', ')) },
+      { key: 'members', value: told(group.members, (members) => listed(members.map((member) => member.name || member.id).sort(group.route ? () => 0 : BY_NAME.compare))) },
       { key: 'first', value: told(group.log.firstAvailable, (position) => String(position.value)) },
       { key: 'applied', value: told(group.log.applied, (position) => String(position.value)) },
       { key: 'committed', value: told(group.log.committed, (position) => String(position.value)) },

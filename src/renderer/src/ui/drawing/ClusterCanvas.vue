@@ -63,7 +63,8 @@ watch(cursor, (id) => {
   hovered.value = null
   const point = layout.value.points.get(id ?? '')
   if (!point) return
-  const inward = (place: number, length: number): number => Math.min(length - CELL, Math.max(CELL, place)) - place
+  const edge = CELL * Math.max(1, view.scale.value)
+  const inward = (place: number, length: number): number => Math.min(length - edge, Math.max(edge, place)) - place
   view.panBy(inward(point.x * view.scale.value + view.offset.value.x, room.value.width), inward(point.y * view.scale.value + view.offset.value.y, room.value.height))
 })
 
