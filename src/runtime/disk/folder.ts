@@ -9,6 +9,7 @@ import type { FolderLock } from './lock'
 /** Zeros are written and flushed in pieces of this size: one large flush would stand in the way of the log's own for its whole length. */
 const ZERO_BYTES_PER_WRITE = 512 * 1024
 const UNFINISHED = '.new'
+const PIECE_BYTES = 64 * 1024
 const NOTHING = new Uint8Array()
 
 export class FolderDisk implements Disk {
@@ -32,7 +33,9 @@ export class FolderDisk implements Disk {
   read(name: string, bytesMax = Infinity): Uint8Array | null {
     const file = this.pathOf(name)
     if (!fs.existsSync(file)) return null
-    return fs.statSync(file).size > bytesMax ? NOTHING : fs.readFileSync(file)
+    const { size } = fs.statSync(file)
+    if (size > bytesMax) return NOTHING
+    return size > PIECE_BYTES ? readSparsely(file, size) : fs.readFileSync(file)
   }
 
   open(name: string): DiskFile {
@@ -148,5 +151,21 @@ class FolderFile implements DiskFile {
 
   close(): void {
     fs.closeSync(this.fd)
+  }
+}
+
+/** A segment is mostly zeros, and records that were read keep all of it alive. Memory that is never written to costs nothing, so zeros are not copied. */
+function readSparsely(file: string, bytes: number): Uint8Array {
+  const [content, piece, zeros] = [Buffer.alloc(bytes), Buffer.alloc(PIECE_BYTES), Buffer.alloc(PIECE_BYTES)]
+  const descriptor = fs.openSync(file, 'r')
+  try {
+    for (let at = 0; ;) {
+      const length = fs.readSync(descriptor, piece, 0, Math.min(PIECE_BYTES, bytes - at), at)
+      if (length === 0) return content.subarray(0, at)
+      if (!piece.equals(zeros)) piece.copy(content, at, 0, length)
+      at += length
+    }
+  } finally {
+    fs.closeSync(descriptor)
   }
 }
