@@ -106,6 +106,8 @@ export const CONSOLE_SENTENCES = {
   'advice.watch-leader': 'Nothing, if it happens once. If it happens again, check the disk, processor and network of the former leader.',
   'advice.check-shared': 'Look at what these members share: host, network, power. Keep them as members while the cause is not known.',
 
+  'notice.update': 'Quorate {version} is available; this is {running}. On Linux, install it with your package manager.',
+  'notice.update-unknown': '{address} did not tell the newest version. Quorate asks again tomorrow.',
   'notice.secrets-in-memory': 'This system has no secret store that keeps secrets. Passwords and keys are held in memory and asked for again after a restart.',
   'notice.clusters-set-aside': 'The list of clusters could not be read. It was kept as {file}, and a new one was started.',
   'notice.settings-set-aside': 'The settings could not be read. They were kept as {file}, and the defaults hold.',

@@ -25,6 +25,10 @@ export interface SystemStatus {
 export const ZONE_CHARACTERS_MAX = 40
 export const zoneName = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(ZONE_CHARACTERS_MAX))
 
+export const UPDATES_URL = /^(https:\/\/[!-~]{1,2000})?$/
+/** A full path: the console has a working folder of its own. */
+export const NODE_FILE = /^((\/|[A-Za-z]:\\)\P{Cc}{1,4000})?$/u
+
 export const settingsSchema = v.object({
   theme: v.picklist(['system', 'light', 'dark']),
   language: v.picklist(['system', 'en', 'zh-CN']),
@@ -36,11 +40,15 @@ export const settingsSchema = v.object({
   resumeSandboxes: v.boolean(),
   /** By the name of a host: what it fails together with, as the user calls it. */
   zones: v.optional(v.record(v.pipe(v.string(), v.maxLength(1_024)), zoneName), {}),
+  /** Where the newest version is announced. Empty: nobody is asked. */
+  updatesUrl: v.optional(v.pipe(v.string(), v.regex(UPDATES_URL)), ''),
+  /** The Node for hosts that have none. Empty: it is fetched. */
+  nodeFile: v.optional(v.pipe(v.string(), v.regex(NODE_FILE)), ''),
 })
 export type Settings = v.InferOutput<typeof settingsSchema>
 
 export const SETTINGS_DEFAULTS: Settings = {
-  theme: 'system', language: 'system', retentionDays: 30, pollIntervalMs: 500, notifications: true, resumeSandboxes: true, zones: {},
+  theme: 'system', language: 'system', retentionDays: 30, pollIntervalMs: 500, notifications: true, resumeSandboxes: true, zones: {}, updatesUrl: '', nodeFile: '',
 }
 
 export const systemContract = {

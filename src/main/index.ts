@@ -1,4 +1,4 @@
-/** The desktop app: what has to happen before Electron is ready, in its order, and the events of its life. */
+/** The desktop app: what has to happen before Electron is ready, in its order, and the events of its life. In a package, also the way to the command line. */
 import { chmodSync, mkdirSync } from 'node:fs'
 import path from 'node:path'
 import { app, dialog } from 'electron'
@@ -8,7 +8,10 @@ import { openErrorLog } from './desktop/error-log'
 import type { ErrorLog } from './desktop/error-log'
 import { registerAppScheme } from './desktop/scheme'
 import { hardenEverything } from './desktop/security'
+import { runInTerminal } from './desktop/terminal'
+import { isPackaged, roleOf } from './installed'
 
+const EXIT_USAGE = 2
 const EXIT_REFUSED = 64
 const EXIT_NO_DATA_FOLDER = 73
 const EXIT_BROKEN = 70
@@ -40,13 +43,19 @@ function endOnBrokenInvariants(log: ErrorLog): void {
   process.on('unhandledRejection', (reason) => log.write('unhandled rejection', reason))
 }
 
-function run(): void {
-  const debugSwitch = DEBUG_SWITCHES.find((name) => app.commandLine.hasSwitch(name))
-  if (app.isPackaged && debugSwitch !== undefined) {
-    console.error(`Quorate does not start with --${debugSwitch}: it would let other programs control it.`)
-    app.exit(EXIT_REFUSED)
-    return
-  }
+/** The page loads nothing from a network, so a process for that guards nothing (ADR 26). */
+function runNetworkInMain({ commandLine } = app): void {
+  commandLine.appendSwitch('enable-features', [commandLine.getSwitchValue('enable-features'), 'NetworkServiceInProcess2'].filter(Boolean).join())
+}
+
+function refuse(why: string, exitCode: number): void {
+  console.error(why)
+  app.exit(exitCode)
+}
+
+const hasDisplay = (): boolean => process.platform !== 'linux' || ['DISPLAY', 'WAYLAND_DISPLAY'].some((name) => process.env[name]) || ['ozone-platform', 'display'].some((name) => app.commandLine.hasSwitch(name))
+
+function runDesktop(): void {
   const { dataDirectory: wanted, firstCluster } = readArguments(process.argv.slice(1), process.cwd())
   const dataDirectory = prepareDataDirectory(wanted)
   if (!app.requestSingleInstanceLock()) {
@@ -55,6 +64,7 @@ function run(): void {
   }
   const log = openErrorLog(dataDirectory)
   endOnBrokenInvariants(log)
+  runNetworkInMain()
   registerAppScheme()
   hardenEverything(log)
   // `ready` is held back until this module is evaluated, so it must not be awaited at its top level.
@@ -70,4 +80,9 @@ function run(): void {
   })
 }
 
-run()
+const debugSwitch = isPackaged ? DEBUG_SWITCHES.find((name) => app.commandLine.hasSwitch(name)) : undefined
+const role = roleOf(isPackaged ? process.argv.slice(1) : [])
+if (debugSwitch !== undefined) refuse(`Quorate does not start with --${debugSwitch}: it would let other programs control it.`, EXIT_REFUSED)
+else if (role.kind !== 'window') await runInTerminal(path.join(import.meta.dirname, `${role.kind}.js`), role.words)
+else if (hasDisplay()) runDesktop()
+else refuse('✗ There is no display for the window.\n  What to do: run `quorate serve` for a browser, or see `quorate --help`.', EXIT_USAGE)

@@ -31,8 +31,9 @@ export const LAYERS = [
   row('src/runtime/disk', ['src/core', 'src/runtime/ports', 'src/runtime/wal'], true),
   row('src/runtime/agent', ['src/core', 'src/runtime', 'src/contract'], true),
   row('src/sim', ['src/core', 'src/runtime/ports', 'src/runtime/driver', 'src/runtime/wal']),
-  row('src/main', ['src/contract', 'src/core/base', 'src/main/desktop'], true, ['electron']),
-  row('src/main/desktop', ['src/contract', 'src/core/base'], true, ['electron', 'valibot']),
+  row('src/main', ['src/contract', 'src/core/base', 'src/main/desktop', 'src/main/installed'], true, ['electron']),
+  row('src/main/installed', [], true),
+  row('src/main/desktop', ['src/contract', 'src/core/base', 'src/main/installed'], true, ['electron', 'valibot']),
   // One domain each, blind to each other: a domain declares the interface it needs, service.ts passes it in.
   row('src/main/console/*', ['src/contract', 'src/core', 'src/wire'], true, ['valibot']),
   // It makes the keys of its clusters, runs their members on hosts, and changes them by operations.
@@ -40,15 +41,15 @@ export const LAYERS = [
   // A client of the clusters that have no leader.
   row('src/main/console/conflicts', ['src/contract', 'src/core', 'src/wire', 'src/runtime/client', 'src/runtime/trust'], true),
   // Other machines are reached over SSH.
-  row('src/main/console/hosts', ['src/contract', 'src/core', 'src/wire', 'src/main/ssh'], true, ['valibot']),
+  row('src/main/console/hosts', ['src/contract', 'src/core', 'src/wire', 'src/main/ssh', 'src/main/installed'], true, ['valibot']),
   row('src/main/console/operations', ['src/contract', 'src/core', 'src/main/console/hosts'], true, ['valibot']),
   row('src/main/console/history', ['src/contract', 'src/core', 'src/wire'], true, ['better-sqlite3', 'valibot']),
   row('src/main/console/engines', ['src/contract', 'src/core', 'src/wire', 'src/main/console/time'], true, ['@grpc/grpc-js', '@grpc/proto-loader', 'valibot']),
   // How a host is reached: configuration, known keys, connections. The console and the command line use it.
   row('src/main/ssh', ['src/contract', 'src/core'], true, ['ssh2', 'valibot']),
   row('src/main/console', ['src/contract', 'src/core', 'src/wire', 'src/main/console', 'src/main/ssh'], true, ['valibot', 'electron']),
-  row('src/main/serve', ['src/contract', 'src/core', 'src/wire', 'src/main/console'], true, ['ws', 'valibot']),
-  row('src/main/cli', ['src/contract', 'src/core', 'src/wire', 'src/sim', 'src/main/ssh', 'src/runtime/client', 'src/runtime/driver', 'src/runtime/ports', 'src/runtime/signer', 'src/runtime/trust', 'src/main/console', 'src/main/serve'], true, ['commander', 'ws', 'valibot']),
+  row('src/main/serve', ['src/contract', 'src/core', 'src/wire', 'src/main/console', 'src/main/installed'], true, ['ws', 'valibot']),
+  row('src/main/cli', ['src/contract', 'src/core', 'src/wire', 'src/sim', 'src/main/ssh', 'src/runtime/client', 'src/runtime/driver', 'src/runtime/ports', 'src/runtime/signer', 'src/runtime/trust', 'src/main/console', 'src/main/serve', 'src/main/installed'], true, ['commander', 'ws', 'valibot']),
   row('src/preload', ['src/contract'], false, ['electron']),
   row(`${R}/ui`, [], false, ['vue', 'reka-ui', 'lucide-vue-next']),
   // Ambient types only; every folder below has a row of its own.

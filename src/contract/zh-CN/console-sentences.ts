@@ -104,6 +104,8 @@ export default {
   'advice.watch-leader': '只发生一次则无需处理。若再次发生，请检查原领导者的磁盘、处理器和网络。',
   'advice.check-shared': '检查这些成员共用的主机、网络和电源。原因查明之前，请保留它们的成员身份。',
 
+  'notice.update': 'Quorate {version} 已发布，当前版本为 {running}。在 Linux 上请用包管理器安装。',
+  'notice.update-unknown': '未能从 {address} 得知最新版本。Quorate 明天会再次查询。',
   'notice.secrets-in-memory': '本系统没有可保存密钥的存储。密码和密钥只保存在内存中，重启后需要重新输入。',
   'notice.clusters-set-aside': '集群列表无法读取，已另存为 {file}，并新建了一份。',
   'notice.settings-set-aside': '设置无法读取，已另存为 {file}，现采用默认值。',

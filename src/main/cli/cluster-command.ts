@@ -74,7 +74,7 @@ async function create(named: string | undefined, given: GivenForNew, options: Cl
   const runWith = parseProtocolOptions(protocol, given, nodes)
   return runWith.ok ? options.up({
     dataDirectory: given.data, name: named ?? given.name ?? LOCAL_CLUSTER, nodes, protocol, ...(given.nodes !== undefined && { mustHave: nodes + witnesses }), ...(witnesses > 0 && { witnesses }),
-    ...(runWith.value !== null && { options: runWith.value }), ...(hosts && { hosts }), ...(port && { port: port.value }), ...sshOptions(given),
+    ...(runWith.value !== null && { options: runWith.value }), ...(hosts && { hosts }), ...(port && { port: port.value }), ...sshOptions(given), nodeFile: given.nodeFile,
   }) : failed(runWith.error)
 }
 
@@ -96,7 +96,7 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
     : Promise.resolve(failed({ code: 'usage', message: `Everything that ${name ?? ''} holds would be lost.`, hint: 'Repeat this with --yes if that is meant.' }))))
     .option('--yes', 'its data is lost: say that this is meant')
   add('attach <host> [name]', 'take up a cluster that another console made, also if that one is lost: anybody who can log in to its hosts may run it; the host is one on which one of its members runs',
-    (given, host = '', name) => attach(given.data, { host, ...(name !== undefined && { name }), ...sshOptions(given) }))
+    (given, host = '', name) => attach(given.data, { host, ...(name !== undefined && { name }), ...sshOptions(given) }, given.nodeFile))
   add('status [name]', 'nodes, processes and faults in force', (given, name) => status(given.data, name, given))
   cluster.addCommand(faultCommand(options.dataDirectory, finish))
   cluster.addCommand(optionsCommand(options.dataDirectory, finish))

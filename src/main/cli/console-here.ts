@@ -10,6 +10,7 @@ import { connectToConsole } from '../console/command-socket'
 import { childProcesses } from '../console/hosts'
 import { readClusterFiles } from '../console/sandbox/cluster-file'
 import type { Notification } from '../console/service'
+import { nativeBinding } from '../installed'
 import { builtPlaces } from '../serve/places'
 import { readVersion } from '../serve/version'
 import { attendConsole } from './attend'
@@ -33,8 +34,6 @@ export interface HereOptions {
 /** Commands on one data folder share a console. Each waits at most this long for the others. */
 const SHARE_TIMEOUT_MS = 30_000
 const SHARE_LOOK_MS = 20
-
-export const nativeBinding = (): string | null => process.env['QUORATE_SQLITE_BINDING'] ?? null
 
 export async function openHere(options: HereOptions): Promise<Result<Reached>> {
   const places = builtPlaces()

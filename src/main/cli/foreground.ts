@@ -1,7 +1,8 @@
 /** A console in this terminal, until it is told to stop. */
 import type { Log } from '../../contract/ports'
 import { connectToConsole } from '../console/command-socket'
-import { attended, nativeBinding, openHere } from './console-here'
+import { nativeBinding } from '../installed'
+import { attended, openHere } from './console-here'
 import { EXIT } from './exit-codes'
 import { failed, type Outcome } from './outcome'
 import type { ServeRequest } from './program'

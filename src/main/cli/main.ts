@@ -28,6 +28,7 @@ function end(code: number): void {
 
 // Whoever reads may stop reading (`quorate observe … | head`).
 process.stdout.on('error', (error: NodeJS.ErrnoException) => process.exit(error.code === 'EPIPE' ? EXIT.ok : EXIT.failed))
+process.stderr.on('error', () => undefined)
 
 function broke(error: unknown): void {
   const what = error instanceof Error ? (error.stack ?? error.message) : String(error)
@@ -35,6 +36,7 @@ function broke(error: unknown): void {
   end(EXIT.failed)
 }
 process.on('unhandledRejection', broke)
+process.on('uncaughtException', broke)
 
 runProgram(process.argv.slice(2), {
   version: terminal.version, dataDirectory: defaultDataDirectory(process.platform, process.env), environment: process.env, write,

@@ -58,11 +58,16 @@ export async function onCluster(dataDirectory: string, name: string | undefined,
   }, { ...reachedBy(name, ssh), onlyLooks })
 }
 
+const nameNode = (connection: Calls, nodeFile: string | undefined): Promise<Result<unknown>> =>
+  (nodeFile === undefined ? Promise.resolve(ok()) : connection.call('system.setSettings', { nodeFile }))
+
 /** Hosts are met with what somebody allows before anything else happens. */
 function reachedBy(name: string | undefined, ssh: GivenSshOptions): ReachOptions {
   const wanted = sshOptions(ssh)
-  return Object.keys(wanted).length === 0 ? {} : {
+  return {
     first: async (connection) => {
+      const named = await nameNode(connection, ssh.nodeFile)
+      if (!named.ok || Object.keys(wanted).length === 0) return named
       const chosen = await choose(connection, name)
       return chosen.ok ? connection.call('sandbox.reach', { clusterId: chosen.value.id, ...wanted }, { timeoutMs: CREATE_TIMEOUT_MS }) : chosen
     },
@@ -162,6 +167,7 @@ export type Wanted = NewCluster & {
   readonly protocol: ProtocolName
   /** The number of nodes that somebody asked for: a cluster of that name with another number is not the one that is meant. */
   readonly mustHave?: number
+  readonly nodeFile?: string | undefined
 }
 
 export interface UpRequest extends Wanted {
@@ -174,7 +180,9 @@ export async function up(connection: Calls, wanted: Wanted): Promise<Outcome> {
   const listed = await sandboxes(connection)
   if (!listed.ok) return failed(listed.error)
   const known = listed.value.find((each) => each.name === name)
-  const { mustHave, ...cluster } = wanted
+  const { mustHave, nodeFile, ...cluster } = wanted
+  const named = await nameNode(connection, nodeFile)
+  if (!named.ok) return failed(named.error)
   if (known === undefined) {
     const made = await connection.call('sandbox.create', cluster, { timeoutMs: CREATE_TIMEOUT_MS })
     return made.ok ? describeStarted(connection, made.value) : failed(made.error)
@@ -189,11 +197,11 @@ export async function up(connection: Calls, wanted: Wanted): Promise<Outcome> {
 }
 
 /** Takes up a cluster that another console left running on its hosts. */
-export async function attach(dataDirectory: string, wanted: InputOf<(typeof sandboxContract)['sandbox.attach']>): Promise<Outcome> {
+export async function attach(dataDirectory: string, wanted: InputOf<(typeof sandboxContract)['sandbox.attach']>, nodeFile?: string): Promise<Outcome> {
   return withConsole(dataDirectory, async (connection) => {
     const attached = await connection.call('sandbox.attach', wanted, { timeoutMs: CREATE_TIMEOUT_MS })
     return attached.ok ? describeStarted(connection, attached.value) : failed(attached.error)
-  }, { isNeeded: true })
+  }, { isNeeded: true, first: (connection) => nameNode(connection, nodeFile) })
 }
 
 const START_WAIT_MS = 15_000

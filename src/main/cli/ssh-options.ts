@@ -6,6 +6,7 @@ export interface GivenSshOptions {
   readonly sshConfig?: string
   readonly acceptNew?: boolean
   readonly allowCommands?: boolean
+  readonly nodeFile?: string | undefined
 }
 
 export const sshConfigOption = (): Option => new Option('--ssh-config <file>', 'use this SSH configuration in place of your own, as `ssh -F` does; a cluster remembers it')
@@ -22,6 +23,7 @@ export interface CommonOptions extends GivenSshOptions {
 
 export const withCommonOptions = (command: Command): Command =>
   command.addOption(jsonOption()).addOption(sshConfigOption()).addOption(acceptNewOption()).addOption(allowCommandsOption())
+    .option('--node-file <file>', 'send this Node (the program or its archive) to hosts without one, and fetch none; remembered until you give ""', (file) => file && path.resolve(file))
 
 export const sshOptions = ({ sshConfig, acceptNew, allowCommands }: GivenSshOptions): { readonly sshConfig?: string; readonly acceptNew?: true; readonly allowCommands?: true } =>
   ({ ...(sshConfig !== undefined && { sshConfig: path.resolve(sshConfig) }), ...(acceptNew === true && { acceptNew }), ...(allowCommands === true && { allowCommands }) })

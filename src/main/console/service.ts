@@ -37,7 +37,7 @@ import { createQuestionDesk, type QuestionDesk } from './questions'
 import { createRegistry, oldRecordsSchema, registrySchema, type Registry } from './registry'
 import { Sandbox } from './sandbox'
 import { createSandboxCluster, loadHandlers, sandboxHandlers, sandboxInfo, startTelling, type SandboxHandlersOptions } from './sandbox-handlers'
-import { createNotices, createSettings, type Notices, type SettingsStore } from './system'
+import { createNotices, createSettings, Updates, type Notices, type SettingsStore } from './system'
 import { systemHandlers } from './system-handlers'
 import { createTopic } from './topic'
 import { inZones, UsedHosts } from './used-hosts'
@@ -76,6 +76,7 @@ export class ConsoleService {
   private readonly startedAtMs: number
   private readonly notices: Notices
   private readonly leaveNotices: () => void
+  private readonly updates: Updates | null
   private readonly settings: SettingsStore
   private readonly registry: Registry
   private readonly fresh: boolean
@@ -108,11 +109,13 @@ export class ConsoleService {
     this.startedAtMs = nowMs()
     this.notices = createNotices(nowMs, () => this.tellStatus())
     this.leaveNotices = takeUpNotices(directory, this.notices, options.onlyHosts === true, nowMs)
+    this.updates = options.onlyHosts === true ? null : new Updates(options.version, this.notices)
     this.settings = createSettings(this.document('settings.json', settingsSchema, SETTINGS_DEFAULTS, 'notice.settings-set-aside'), (settings) => {
       this.askMembers()
       for (const { id } of this.registry.list()) if (this.sandbox.has(id)) this.expectMembers(id)
       this.recorder.setRetentionDays(settings.retentionDays)
       options.onTheme?.(settings.theme)
+      void this.updates?.follow(settings)
     })
     const list = this.document('clusters.json', registrySchema, { version: 2, clusters: [] }, 'notice.clusters-set-aside')
     this.fresh = list.isNew
@@ -131,7 +134,7 @@ export class ConsoleService {
     this.hosts = new Hosts({
       local: localHost({ directory: directory.file('sandboxes'), fork: options.forkAgent, parse: parseFromAgent, log }),
       network: (config, { acceptNew, allowCommands }) => openNetwork({ config, questions: allowCommands ? this.desk.allowing : this.desk.questions, acceptNew, tell: this.ways.tell }),
-      programs: options.programs, version: options.version, log, tell: this.ways.tell,
+      programs: options.programs, version: options.version, nodeFile: () => this.settings.get().nodeFile, log, tell: this.ways.tell,
     })
     this.sandbox = this.openSandbox()
     this.probes = openProbes(this.sandboxOptions(), this.live, this.recorder.health)
@@ -170,6 +173,7 @@ export class ConsoleService {
     void this.inBackground('the clusters that ran', () => this.resumeSandboxes(found.files.filter((file) => file.running && (resumesLocal || file.nodes.some(({ host }) => host !== undefined))).map((file) => file.clusterId)))
     void this.inBackground('the secret store', () => this.probeSecrets())
     this.options.onTheme?.(this.settings.get().theme)
+    void this.updates?.follow(this.settings.get())
   }
 
   /** It is listed, stopped and without members, until its folder can be read. */
@@ -200,11 +204,7 @@ export class ConsoleService {
   private async end(): Promise<void> {
     const { recorder, options } = this
     clearTimeout(this.nextRound)
-    this.sleep.close()
-    this.roaming.close()
-    this.live.close()
-    this.engines.close()
-    this.usedHosts.close()
+    for (const part of [this.sleep, this.roaming, this.live, this.engines, this.usedHosts, this.updates]) part?.close()
     if (options.onlyRecords !== true) recorder.event(consoleEvent('console-stopped', 'event.console-stopped', { atMs: options.nowMs(), clusterId: null }))
     const timer = new Promise<void>((resolve) => void setTimeout(resolve, STOP_TIMEOUT_MS).unref())
     await Promise.race([this.probes.close().then(() => this.sandbox.close()), timer])

@@ -1,7 +1,10 @@
-/** The desktop app once Electron is ready: the service first, then the window that shows it. */
+/** The desktop app once Electron is ready: the window first, then the service that it shows. */
+import { once } from 'node:events'
 import path from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { app, dialog, nativeTheme, session } from 'electron'
 import type { BrowserWindow } from 'electron'
+import { nativeBinding } from '../installed'
 import { bindDesktop } from './ipc'
 import { desktopCalls } from './calls'
 import { ConsoleProcess } from './console-process'
@@ -10,8 +13,12 @@ import { bringToFront, openWindow, preloadScript, showCluster } from './main-win
 import { setMenu } from './menu'
 import { notify } from './notifications'
 import { serveApp } from './scheme'
+import { reportStart } from './start-report'
 import { WindowStateFile } from './window-state'
 import { wordsFor } from './words'
+
+/** A page that does not paint holds the service back for at most this long. */
+const PAINT_WAIT_MS_MAX = 3_000
 
 export interface DesktopSettings {
   /** The folder `out` of the build. */
@@ -33,37 +40,36 @@ export class Desktop {
     this.#settings = settings
     this.#state = new WindowStateFile(settings.dataDirectory)
     nativeTheme.themeSource = this.#state.state.theme
-    // A packaged app never loads a module that its environment names.
-    const nativeBinding = app.isPackaged ? null : (process.env['QUORATE_SQLITE_BINDING'] ?? null)
     this.#console = new ConsoleProcess(
       {
         folder: path.join(settings.out, 'main'),
-        configuration: { kind: 'configure', dataDirectory: settings.dataDirectory, version: app.getVersion(), locale: app.getLocale(), nativeBinding, firstCluster: settings.firstCluster },
+        configuration: { kind: 'configure', dataDirectory: settings.dataDirectory, version: app.getVersion(), locale: app.getLocale(), nativeBinding: nativeBinding(), firstCluster: settings.firstCluster },
       },
       {
         notify: (notice) => notify(notice, () => this.show(notice.clusterId, notice.incidentId), settings.log),
         badge: ({ firing }) => void app.setBadgeCount(firing),
         theme: (theme) => this.#setTheme(theme),
         mayRun: (line) => this.#mayRun(line),
-        gaveUp: (reason) => void this.#ask(this.#words.consoleGone, reason ?? this.#words.consoleGoneDetail, () => this.#console.startAgain()),
+        gaveUp: (reason) => void this.#ask(this.#words.consoleGone, reason ?? this.#words.consoleGoneDetail, () => this.#console.start()),
       },
       settings.log,
     )
   }
 
-  /** The service needs no window and the window no service to begin with, so both start at once. */
+  /** The service and its nodes start after the first paint: they would take the processor from it (ADR 26). */
   start(): void {
-    this.#console.start()
     serveApp(session.defaultSession, path.join(this.#settings.out, 'renderer'))
     bindDesktop(desktopCalls(this.#settings.log), (contents) => this.#console.connect(contents), this.#settings.log)
-    this.#open()
+    const window = this.#open()
+    void Promise.race([once(window, 'ready-to-show'), sleep(PAINT_WAIT_MS_MAX)]).then(() => this.#console.start())
+    if (app.commandLine.hasSwitch('report-start')) void reportStart(window.webContents)
     setMenu(this.#words)
   }
 
   #open(): BrowserWindow {
     const window = openWindow({
       preload: preloadScript(this.#settings.out),
-      icon: path.join(this.#settings.out, '..', 'resources', 'icon.png'),
+      icon: path.join(this.#settings.out, '..', 'resources', 'icons', '256x256.png'),
       state: this.#state, log: this.#settings.log,
       onCrash: (reloaded) => this.#tellOfCrash(reloaded),
     })

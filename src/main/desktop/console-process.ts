@@ -1,5 +1,5 @@
 /**
- * The console service as a process of its own: started before the first window, started again when it ends unasked, and
+ * The console service as a process of its own: started after the first paint, started again when it ends unasked, and
  * connected to windows by message ports that main only hands out.
  */
 import path from 'node:path'
@@ -54,7 +54,9 @@ export class ConsoleProcess {
     this.#agents = new Agents(settings.folder, log)
   }
 
+  /** Does nothing while the service runs, or once the app quits. */
   start(): void {
+    if (this.#child !== null || this.#stopping) return
     const child = utilityProcess.fork(path.join(this.#settings.folder, 'console.js'), [], { serviceName: 'Quorate console', stdio: ['ignore', 'inherit', 'inherit'], env: childEnvironment() })
     const agents = new Agents(this.#settings.folder, this.#log)
     this.#child = child
@@ -68,11 +70,6 @@ export class ConsoleProcess {
     this.#post(child, this.#settings.configuration)
     // Pages need not wait until it is ready: what they ask is answered as soon as it is.
     for (const contents of this.#waiting.splice(0)) this.connect(contents)
-  }
-
-  /** Starts it again after it was given up. */
-  startAgain(): void {
-    if (this.#child === null && !this.#stopping) this.start()
   }
 
   #post(child: UtilityProcess, message: FromHost, port?: MessagePortMain): void {
@@ -122,7 +119,7 @@ export class ConsoleProcess {
     this.#log.write('the console service ended', `exit code ${exitCode}${this.#complaint === null ? '' : `, ${this.#complaint}`}`)
     // What could not start says why, and would say the same again.
     const mayStart = (this.#ready || this.#complaint === null) && this.#restarts.allows(performance.now())
-    if (mayStart) setTimeout(() => this.startAgain(), RESTART_DELAY_MS)
+    if (mayStart) setTimeout(() => this.start(), RESTART_DELAY_MS)
     else this.#events.gaveUp(this.#complaint)
   }
 

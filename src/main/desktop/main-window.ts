@@ -1,8 +1,9 @@
 /** The window: where it was, in the colours of the theme from its first pixel, loaded again when its page crashes. */
 import path from 'node:path'
-import { BrowserWindow, app, nativeTheme, screen } from 'electron'
+import { BrowserWindow, nativeTheme, screen } from 'electron'
 import type { ErrorLog } from './error-log'
 import { DESKTOP_CHANNELS } from '../../contract/desktop-api'
+import { isPackaged } from '../installed'
 import { APP_PAGE, isAppUrl } from './origin'
 import { RestartLimit } from './restart-limit'
 import { WINDOW_SIZE, visibleBounds } from './window-state'
@@ -78,7 +79,7 @@ export function openWindow(settings: WindowSettings): BrowserWindow {
       sandbox: true, contextIsolation: true, nodeIntegration: false, webSecurity: true, webviewTag: false, spellcheck: false,
       // Compiled code is kept from the first run on, not from the third.
       v8CacheOptions: 'bypassHeatCheck',
-      devTools: !app.isPackaged,
+      devTools: !isPackaged,
       zoomFactor: ZOOM_STEP ** state.state.zoomLevel,
     },
   })

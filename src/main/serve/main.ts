@@ -1,6 +1,7 @@
 /** node out/main/serve.js: the console without a window, until SIGINT or SIGTERM. */
 import { parseArgs } from 'node:util'
 import { defaultDataDirectory } from '../console/data-directory/default-data-directory'
+import { nativeBinding } from '../installed'
 import { runServe, type ServeOptions } from './run-serve'
 import { readVersion } from './version'
 
@@ -34,7 +35,7 @@ function readOptions(): ServeOptions | null {
     host: values.ipv6 ? '::1' : '127.0.0.1',
     firstCluster: !values['no-sandbox-cluster'],
     log: { info: () => {}, warn: (text) => process.stderr.write(`${text}\n`), error: (text) => process.stderr.write(`${text}\n`) },
-    nativeBinding: process.env['QUORATE_SQLITE_BINDING'] ?? null,
+    nativeBinding: nativeBinding(),
   }
 }
 

@@ -1,4 +1,4 @@
-import { _electron } from '@playwright/test'
+import { _electron, expect } from '@playwright/test'
 import type { ElectronApplication, Page } from '@playwright/test'
 import { root, temporaryFolder } from './places'
 
@@ -39,5 +39,8 @@ export async function launchDesktop(options: DesktopOptions = {}): Promise<Deskt
   })
   const page = await app.firstWindow()
   await page.waitForLoadState('load')
+  // The service starts after the first paint.
+  await expect.poll(() => app.evaluate((electron) => electron.app.getAppMetrics().map(({ name }) => name)), { timeout: 60_000 }).toContain('Quorate console')
+  await expect(page.locator('main')).not.toBeEmpty({ timeout: 60_000 })
   return { app, page, dataDirectory, pid: app.process().pid ?? 0, close: () => app.close() }
 }

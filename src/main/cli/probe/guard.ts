@@ -4,6 +4,7 @@
  */
 import { spawn } from 'node:child_process'
 import { text } from 'node:stream/consumers'
+import { asCommand } from '../../installed'
 import { EXIT } from '../exit-codes'
 import type { Outcome } from '../outcome'
 import { withConsole } from '../sandbox'
@@ -12,7 +13,7 @@ export const GUARD_FLAG = '--guard'
 
 /** Returns the function that dismisses the guard. */
 export function startGuard(dataDirectory: string): () => void {
-  const child = spawn(process.execPath, [process.argv[1] ?? '', 'probe', GUARD_FLAG, '--data', dataDirectory], { detached: true, stdio: ['pipe', 'ignore', 'ignore'], windowsHide: true })
+  const child = spawn(process.execPath, asCommand(['probe', GUARD_FLAG, '--data', dataDirectory]), { detached: true, stdio: ['pipe', 'ignore', 'ignore'], windowsHide: true })
   // Without a guard, the next console does the same.
   child.on('error', () => undefined)
   return () => void child.kill('SIGKILL')

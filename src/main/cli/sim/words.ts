@@ -1,4 +1,5 @@
 /** A campaign, a seed and a failure, for people. */
+import { isPackaged } from '../../installed'
 import { drawPlan, faultInWords, possibleCells, type CampaignReport, type CampaignViolation, type Profile, type SimulationPlan } from '../../../sim'
 import type { ProtocolName } from '../../../core/machine'
 import type { NotShrunk, PlantedOutcome, Shrunk } from './jobs'
@@ -10,7 +11,7 @@ const share = (value: number): string => `${Math.round(value * 1000) / 10} %`
 const at = (ms: number): string => `${(ms / 1000).toFixed(3).padStart(9)} s`
 
 export function replayCommand(protocol: ProtocolName, seed: number, profile: Profile | null): string {
-  return `npm run sim -- --protocol ${protocol} --seed ${seed}${profile === null ? '' : ` --profile ${profile}`}`
+  return `${isPackaged ? 'quorate sim' : 'npm run sim --'} --protocol ${protocol} --seed ${seed}${profile === null ? '' : ` --profile ${profile}`}`
 }
 
 /** What the seed drew. */

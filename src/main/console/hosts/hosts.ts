@@ -27,6 +27,8 @@ export interface HostsOptions {
   readonly programs: string
   /** The release of this console. */
   readonly version: string
+  /** Returns the Node that the user has named for hosts without one, or nothing. */
+  readonly nodeFile: () => string
   readonly log: { warn(text: string): void }
   /** Hears how the last step to a host ended: Quorate itself works there, or not. */
   readonly tell: (host: string, step: ReachStep<FindCode>) => void
@@ -117,7 +119,8 @@ export class Hosts {
 
   private async enter(name: string, network: Network): Promise<Result<Entered, FindCode>> {
     const connection = await network.connect(name)
-    const found = connection.ok ? await enterHost(connection.value, await this.readPrograms(), (text, share) => this.options.tell(name, { ...stepOf('channel', ok(null), text), share })) : connection
+    const tell = (text: string, share: number): void => this.options.tell(name, { ...stepOf('channel', ok(null), text), share })
+    const found = connection.ok ? await enterHost(connection.value, await this.readPrograms(), tell, this.options.nodeFile()) : connection
     // What goes wrong on a host does not name it.
     const entered = found.ok || !connection.ok ? found : { ...found, error: { ...found.error, message: `${name}: ${found.error.message}` } }
     this.options.tell(name, stepOf('channel', entered, 'Quorate works there.'))

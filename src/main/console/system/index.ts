@@ -1,2 +1,3 @@
 export { createNotices, type Notices } from './notices'
 export { createSettings, type SettingsStore } from './settings'
+export { Updates } from './updates'

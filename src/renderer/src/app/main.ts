@@ -19,9 +19,20 @@ function nonceOfPage(): string | undefined {
   return nonce && !nonce.startsWith('%') ? nonce : undefined
 }
 
+/** A hidden window gets no frame. */
+const FRAME_WAIT_MS_MAX = 100
+
+/** The window opens with its first frame, which need not wait until the whole page is built. */
+const afterFrame = (): Promise<void> => new Promise((resolve) => {
+  requestAnimationFrame(() => setTimeout(resolve))
+  setTimeout(resolve, FRAME_WAIT_MS_MAX)
+})
+
 async function start(): Promise<void> {
   const { theme, language } = recalled()
   paintTheme(theme)
+  const desktop = desktopApi()
+  if (desktop) await afterFrame()
   const i18n = createAppI18n()
   const [client] = await Promise.all([connectConsole(), setLanguage(i18n, language === 'system' ? systemLanguage() : language)])
   const router = createAppRouter()
@@ -34,7 +45,6 @@ async function start(): Promise<void> {
     useTime().goLive()
     void router.push({ params: { clusterId }, ...(incident === null ? { name: 'topology' } : { name: 'alerts', query: { incident } }) })
   }
-  const desktop = desktopApi()
   if (desktop) desktop.onShowCluster(show)
   else notifyInBrowser(client, show)
 }

@@ -4,6 +4,7 @@ import type { Readable, Writable } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
 import { fail, fromJson, ok, toJson } from '../../../../core/base'
 import { AGENT_LIMITS } from '../../../../contract/agent'
+import { asAgent } from '../../../installed'
 import type { ForkAgent, ForkedProcess } from './local-host'
 
 export interface ChildProcessOptions {
@@ -19,7 +20,7 @@ const STDERR_CHARACTERS_MAX = 2_000
 export function childProcesses({ agentEntry, log }: ChildProcessOptions): ForkAgent {
   return (name) => new Promise((resolve) => {
     // A group of its own: Ctrl+C in the console's terminal is the console's to handle.
-    const child = spawn(process.execPath, [agentEntry], { stdio: ['pipe', 'pipe', 'pipe'], detached: process.platform !== 'win32', windowsHide: true, env: agentEnvironment() })
+    const child = spawn(process.execPath, asAgent(agentEntry), { stdio: ['pipe', 'pipe', 'pipe'], detached: process.platform !== 'win32', windowsHide: true, env: agentEnvironment() })
     child.once('error', (error) => resolve(fail('start-failed', `The process of ${name} could not be started: ${error.message}.`, 'The system may be out of processes or memory.')))
     child.once('spawn', () => resolve(ok(overPipes(child, name, log))))
   })

@@ -32,7 +32,7 @@ type Brought = Result<null, EnterCode | ReachCode>
 export type TellSent = (text: string, share: number) => void
 
 /** @param why what the host has: that is the failure where nothing better can be brought */
-export async function bringNode(connection: Connection, why: Failure<EnterCode | ReachCode>, tell: TellSent): Promise<Brought> {
+export async function bringNode(connection: Connection, why: Failure<EnterCode | ReachCode>, tell: TellSent, nodeFile: string): Promise<Brought> {
   const found = await linesOf(connection, () => LOOK_SCRIPT, null, 3)
   if (!found.ok) return found
   const [system = '', library = '', home = ''] = found.value.lines
@@ -40,7 +40,7 @@ export async function bringNode(connection: Connection, why: Failure<EnterCode |
   if (wanted === null) return { ok: false, error: { ...why, message: `${why.message} None that Quorate has runs there (${system}, ${library}).` } }
   if (home === 'noexec') return fail(why.code, `${why.message} Programs in the home folder may not run.`, 'Install Node 20 or newer there, or mount the folder without noexec.')
   if (/^unwritable.*(Read-only|denied)/.test(home)) return fail('read-only', `${why.message} None can be put there.`, 'The home folder there has to be writable for its user.')
-  const read = await readNode(wanted, () => tell(`${why.message} ${wanted.name} is fetched from the npm registry.`, 0))
+  const read = await readNode(wanted, () => tell(`${why.message} ${wanted.name} is fetched.`, 0), nodeFile)
   if (!read.ok) return fail(why.code, `${why.message} ${read.error.message}`, read.error.hint)
   const node = read.value
   const content = await promisify(gzip)(node, { level: constants.Z_BEST_SPEED })

@@ -5,6 +5,7 @@ import path from 'node:path'
 import type { Duplex } from 'node:stream'
 import { fail, ok, type Result } from '../../../../core/base'
 import type { EnterCode, ReachCode } from '../../../../contract/reach'
+import { isPackaged } from '../../../installed'
 import { quoted, type Connection } from '../../../ssh'
 import { bringNode, type TellSent } from './bring-node'
 import type { FromEntrance, ToEntrance } from './entrance'
@@ -37,7 +38,8 @@ export async function readPrograms(folder: string, release: string): Promise<Pro
   const contents = await Promise.all(names.map((name) => readFile(path.join(folder, name))))
   const files = contents.map((content, i) => ({ name: names[i] ?? '', bytes: content.length, sha256: sha256(content) }))
   const version = sha256(files.map((file) => file.sha256).join()).slice(0, VERSION_CHARACTERS)
-  const { mtime } = await stat(path.join(folder, REMOTE_PLACES.agent))
+  // Files inside of app.asar have no time of their own.
+  const { mtime } = await stat(isPackaged ? process.execPath : path.join(folder, REMOTE_PLACES.agent))
   return { entrance: await readFile(path.join(folder, 'entrance.js'), 'utf8'), contents, wanted: { version, files }, build: `${release}, built ${mtime.toISOString()}` }
 }
 
@@ -66,10 +68,10 @@ if [ -z "$node" ]; then echo ${mark}; echo '{"kind":"failed","code":"no-node","t
 exec "$node" --input-type=module -e ${quoted(entrance)}`
 
 /** A host without a Node that fits gets one first. */
-export async function enterHost(connection: Connection, programs: Programs, tell: TellSent): Promise<Result<Entered, EnterCode | ReachCode>> {
+export async function enterHost(connection: Connection, programs: Programs, tell: TellSent, nodeFile = ''): Promise<Result<Entered, EnterCode | ReachCode>> {
   const entered = await enter(connection, programs)
   if (entered.ok || (entered.error.code !== 'no-node' && entered.error.code !== 'node-too-old')) return entered
-  const brought = await bringNode(connection, entered.error, tell)
+  const brought = await bringNode(connection, entered.error, tell, nodeFile)
   return brought.ok ? enter(connection, programs) : brought
 }
 

@@ -3,6 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { History } from 'lucide-vue-next'
+import type { SystemNotice } from '../../../../contract/system'
 import { useConnection, useFailure, useFormat, useSentence, useSystem, useTime, useToasts } from '../../composables'
 import { Button, Notice } from '../../ui'
 import { errorText, strayError } from '../errors'
@@ -27,6 +28,7 @@ const lost = computed(() => {
 })
 const viewing = computed(() => t('shell.past.viewing', { time: format.value.when(time.atMs), age: format.value.span(time.nowMs - time.atMs) }))
 const strayText = computed(() => errorText(strayError.value).split('\n')[0])
+const linkOf = ({ sentence }: SystemNotice): string | undefined => /^https:\/\/\S+$/.exec(String(sentence.parameters['link']))?.[0]
 async function dismiss(id: string): Promise<void> {
   const result = await system.dismiss(id)
   if (!result.ok) toasts.fail(t('shell.failed.dismiss'), result.error)
@@ -50,6 +52,7 @@ async function dismiss(id: string): Promise<void> {
       v-for="notice in system.status?.notices ?? []" :key="notice.id" band :severity="notice.severity" :dismissible="notice.dismissible" @dismiss="dismiss(notice.id)"
     >
       {{ tell(notice.sentence) }}
+      <a v-if="linkOf(notice)" :href="linkOf(notice)" target="_blank" rel="noreferrer">{{ linkOf(notice) }}</a>
     </Notice>
     <Notice v-if="strayError" band severity="warning" :title="t('shell.error.title')" dismissible @dismiss="strayError = null">{{ strayText }}</Notice>
   </div>
@@ -57,6 +60,7 @@ async function dismiss(id: string): Promise<void> {
 
 <style scoped>
 .bands { grid-area: bands; min-width: 0; z-index: var(--z-band); }
+a { overflow-wrap: anywhere; text-decoration: underline; }
 .past { display: flex; flex-wrap: wrap; align-items: center; justify-content: center; gap: var(--space-1) var(--space-3); min-height: 30px; padding: 3px var(--space-3); background: var(--past-soft); border-bottom: 1px solid var(--past); color: var(--past); font-weight: var(--weight-medium); }
 .speed { color: var(--past); font-weight: var(--weight-normal); }
 .to-live { height: 22px; padding: 0 var(--space-2); border: 1px solid currentColor; border-radius: var(--radius-s); background: transparent; color: inherit; font-size: var(--text-s); }

@@ -2,10 +2,11 @@
 /** Settings and what this console is. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { Settings } from '../../../../contract/system'
+import { NODE_FILE, UPDATES_URL, type Settings } from '../../../../contract/system'
 import { useFormat, useSystem, useToasts } from '../../composables'
 import BrowserPermission from '../../composables/incidents/BrowserPermission.vue'
 import { CopyButton, AgeText, Field, LoadingState, NumberInput, Panel, Segmented, Select, Switch } from '../../ui'
+import TextSetting from './TextSetting.vue'
 
 const { t } = useI18n()
 const system = useSystem()
@@ -26,6 +27,8 @@ const retention = setting('retentionDays')
 const poll = setting('pollIntervalMs')
 const notifications = setting('notifications')
 const resume = setting('resumeSandboxes')
+const updatesUrl = setting('updatesUrl')
+const nodeFile = setting('nodeFile')
 const status = computed(() => system.status)
 </script>
 
@@ -49,6 +52,12 @@ const status = computed(() => system.status)
         <Field inline :label="t('settings.notifications')" :hint="t('settings.notificationsHint')"><Switch v-model="notifications" /></Field>
         <BrowserPermission />
         <Field inline :label="t('settings.resume')" :hint="t('settings.resumeHint')"><Switch v-model="resume" /></Field>
+      </div>
+    </Panel>
+    <Panel :heading="t('settings.sources')">
+      <div class="fields">
+        <TextSetting v-model="updatesUrl" :label="t('settings.updatesUrl.label')" :hint="t('settings.updatesUrl.hint')" :rule="t('settings.updatesUrl.rule')" :pattern="UPDATES_URL" />
+        <TextSetting v-model="nodeFile" :label="t('settings.nodeFile.label')" :hint="t('settings.nodeFile.hint')" :rule="t('settings.nodeFile.rule')" :pattern="NODE_FILE" />
       </div>
     </Panel>
     <Panel :heading="t('settings.about')">
