@@ -88,6 +88,8 @@ const renderer = {
   build: {
     target: CHROME_TARGET,
     minify: true,
+    // Of the libraries and fonts that are bundled; packages carry them.
+    license: { fileName: 'licences.md' },
     // Fonts and pictures stay files: the content security policy knows no data: for fonts.
     assetsInlineLimit: 0,
     rolldownOptions: { checks, input: rendererPage },

@@ -29,6 +29,7 @@ export default defineConfig({
       { extends: true, test: { name: 'mocking', environment: 'node', include: MOCKING, setupFiles: './test/patience.ts' } },
       { extends: true, plugins: [vue()], test: { name: 'renderer', environment: 'happy-dom', include: ['src/renderer/**/*.test.ts'] } },
       { extends: true, plugins: [bundledTests()], test: { name: 'simulation', environment: 'node', include: ['test/simulation/**/*.test.ts'], testTimeout: 1_500_000 } },
+      { extends: true, test: { name: 'package', environment: 'node', include: ['test/package/*.test.ts'] } },
       { extends: true, test: { name: 'architecture', environment: 'node', include: ['test/architecture/**/*.test.ts'] } },
       { extends: true, test: { name: 'together', ...PATIENT, include: ['test/integration/**/*.test.ts'], exclude: ALONE, maxWorkers: 3, sequence: { groupOrder: 1 } } },
       { extends: true, test: { name: 'nightly', ...PATIENT, include: ['test/nightly/*.test.ts'], maxWorkers: 1, sequence: { groupOrder: 3 } } },

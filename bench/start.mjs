@@ -1,163 +1,94 @@
-// npm run bench -- start [--runs N]: from starting the app to a window that shows a local 3-node cluster with its leader, and
-// the memory of all its processes when nothing happens. Prints JSON. The first run creates the cluster; the others find it.
-import { spawn } from 'node:child_process'
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
+// npm run bench -- start [--runs N]: the installed package from its start to a window that shows the leader of 3 nodes, in turns with an empty
+// window of the same Electron; then the memory of all processes. Prints JSON. The first run creates the cluster; the others find it.
+import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
+import { cpSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { ensureDependencies } from '../scripts/setup/dependencies.mjs'
+import { familyOf, readOf } from '../scripts/package/processes.mjs'
+import { openTrial } from '../scripts/package/trial.mjs'
 import { startDisplay } from '../scripts/setup/display.mjs'
-import { runStep } from '../scripts/setup/failure.mjs'
-import { isRoot } from '../scripts/setup/launch.mjs'
-import { ensureNode } from '../scripts/setup/node.mjs'
+import { runStep, SetupFailure } from '../scripts/setup/failure.mjs'
 import { inRoot } from '../scripts/setup/places.mjs'
+import { prepareDesktop, prepareTests } from '../scripts/setup/steps.mjs'
 
-const START_TIMEOUT_MS = 60_000
-const STOP_TIMEOUT_MS = 10_000
+const BUDGET = { pssMegabytes: 350, firstPaintRatio: 1.2, usableRatio: 1.8 }
+const RUN_TIMEOUT_MS = 90_000
 const SETTLE_MS = 10_000
-const TARGET_POLL_MS = 5
-/** What the state of a cluster of three with a leader reads like. */
-const USABLE = 'agree on|an lose 1'
 
-const rounded = (value) => Math.round(value * 10) / 10
-const say = (text) => console.error(text)
+const rounded = (value) => Math.round(value * 100) / 100
+const median = (values) => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)]
+const kindOf = (command) => /--utility-sub-type=(\w+)/.exec(command)?.[1] ?? /--type=(\S+)/.exec(command)?.[1] ?? (command.startsWith('/bin/sh') ? 'reaper' : 'main')
 
-function readProcess(pid) {
-  try {
-    const status = readFileSync(`/proc/${pid}/status`, 'utf8')
-    const memory = readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8')
-    const command = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ')
-    return [{ pid: Number(pid), parent: Number(/^PPid:\s*(\d+)/m.exec(status)[1]), pssMegabytes: Number(/^Pss:\s*(\d+)/m.exec(memory)[1]) / 1024, command }]
-  } catch {
-    return [] // It ended while it was being read.
-  }
-}
-
-const kindOf = (command) => /--type=(\S+)/.exec(command)?.[1] ?? (command.includes('crashpad') ? 'crash-handler' : 'main')
-
-/** Proportional set size: what several processes share is counted once. */
+/** Proportional set size: what several processes share is counted once. `fileMegabytes` of it are mapped files, Electron's code above all. */
 function memoryOf(pid) {
-  const all = readdirSync('/proc').filter((name) => /^\d+$/.test(name)).flatMap(readProcess)
-  const tree = all.filter((each) => each.pid === pid)
-  for (const member of tree) tree.push(...all.filter((each) => each.parent === member.pid))
-  const byKind = {}
-  for (const { command, pssMegabytes } of tree) {
-    const entry = (byKind[kindOf(command)] ??= { processes: 0, pssMegabytes: 0 })
-    entry.processes += 1
-    entry.pssMegabytes = rounded(entry.pssMegabytes + pssMegabytes)
-  }
-  return { processes: tree.length, pssMegabytes: rounded(tree.reduce((sum, each) => sum + each.pssMegabytes, 0)), byKind }
+  const megabytes = (some, field) => rounded(some.reduce((sum, each) => sum + Number(new RegExp(`^${field}:\\s*(\\d+)`, 'm').exec(readOf(each.pid, 'smaps_rollup'))?.[1]) / 1024, 0))
+  const figures = (some) => ({ processes: some.length, pssMegabytes: megabytes(some, 'Pss'), fileMegabytes: megabytes(some, 'Pss_File') })
+  const family = familyOf(pid)
+  return { ...figures(family), byKind: Object.fromEntries([...Map.groupBy(family, ({ command }) => kindOf(command))].map(([kind, some]) => [kind, figures(some)])) }
 }
 
-function devToolsPort(child) {
-  return new Promise((resolve, reject) => {
-    let text = ''
-    child.stderr.on('data', (chunk) => {
-      text += chunk
-      const found = /DevTools listening on ws:\/\/127\.0\.0\.1:(\d+)/.exec(text)?.[1]
-      if (found !== undefined) resolve(Number(found))
-    })
-    child.once('exit', (code) => reject(new Error(`Electron ended with ${code}: ${text.slice(-500)}`)))
-  })
-}
-
-/** The page as a target of the debugger; it appears a moment after the app. */
-async function pageTarget(port) {
-  for (const until = Date.now() + START_TIMEOUT_MS; Date.now() < until; await sleep(TARGET_POLL_MS)) {
-    const targets = await fetch(`http://127.0.0.1:${port}/json/list`).then((answer) => answer.json()).catch(() => [])
-    const page = targets.find(({ type, url }) => type === 'page' && url.startsWith('app:'))
-    if (page !== undefined) return page.webSocketDebuggerUrl
-  }
-  throw new Error('No page appeared.')
-}
-
-/** Waits within the page and lets it tell the time, so that the debugger's own slowness is not measured. */
-const inPage = (pattern) => `new Promise((resolve) => {
-  const look = () => {
-    if (!/${pattern}/.test(document.body?.innerText ?? '')) return setTimeout(look, 5)
-    const paint = performance.getEntriesByName('first-contentful-paint')[0]
-    resolve(JSON.stringify({ usableAtMs: Date.now(), paintAtMs: paint ? performance.timeOrigin + paint.startTime : null }))
-  }
-  look()
-})`
-
-async function waitUntilUsable(port) {
-  const socket = new WebSocket(await pageTarget(port))
-  await new Promise((resolve, reject) => {
-    socket.addEventListener('open', resolve)
-    socket.addEventListener('error', reject)
-  })
-  const ask = () => socket.send(JSON.stringify({ id: 1, method: 'Runtime.evaluate', params: { expression: inPage(USABLE), awaitPromise: true } }))
-  const answer = await new Promise((resolve, reject) => {
-    socket.addEventListener('message', ({ data }) => {
-      const value = JSON.parse(data).result?.result?.value
-      // The document that was asked was replaced by the page itself.
-      if (value === undefined) ask()
-      else resolve(JSON.parse(value))
-    })
-    setTimeout(() => reject(new Error('The window never showed a cluster with a leader.')), START_TIMEOUT_MS).unref()
-    ask()
-  })
-  socket.close()
-  return answer
-}
-
-/** One start on `data`; `whileRunning` may look at it before it is closed. */
-async function measureStart({ electron, env, data, whileRunning = async () => null }) {
+async function measureStart(start, isWeighed) {
   const startedAtMs = Date.now()
-  const args = [...(isRoot() ? ['--no-sandbox'] : []), '--remote-debugging-port=0', '--lang=en-US', inRoot(), '--data', data]
-  const child = spawn(electron.executable, args, { env, stdio: ['ignore', 'ignore', 'pipe'] })
-  const exited = new Promise((resolve) => child.once('exit', resolve))
-  try {
-    const { usableAtMs, paintAtMs } = await waitUntilUsable(await devToolsPort(child))
-    const seen = await whileRunning(child.pid)
-    return { usableMs: usableAtMs - startedAtMs, firstPaintMs: paintAtMs === null ? null : rounded(paintAtMs - startedAtMs), seen }
-  } finally {
-    child.kill('SIGTERM')
-    const timer = setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT_MS)
-    await exited
-    clearTimeout(timer)
-  }
+  const { child, said, ended } = start()
+  const timer = setTimeout(() => child.kill('SIGKILL'), RUN_TIMEOUT_MS)
+  await Promise.race([once(child.stdout, 'data'), ended])
+  if (said.stdout === '') throw new Error(`The window reported nothing: ${said.stderr.slice(-500)}`)
+  const memory = isWeighed ? await sleep(SETTLE_MS).then(() => memoryOf(child.pid)) : null
+  child.kill()
+  await ended
+  clearTimeout(timer)
+  return { ...Object.fromEntries(Object.entries(JSON.parse(said.stdout)).map(([name, atMs]) => [name.replace('At', ''), atMs - startedAtMs])), memory }
 }
 
-const median = (values) => [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)]
+/** Returns the command of the empty window, in a place that the ordinary user may read. */
+function layOutEmpty(electron, trial) {
+  const folder = path.join(trial.folder, 'empty')
+  cpSync(electron.dist, folder, { recursive: true })
+  cpSync(inRoot('bench', 'start', 'empty-window.mjs'), path.join(folder, 'window.mjs'))
+  execFileSync('chmod', ['-R', 'go+rX', folder])
+  execFileSync('cp', ['-p', path.join(trial.app, 'chrome-sandbox'), folder])
+  return [path.join(folder, 'electron'), path.join(folder, 'window.mjs')]
+}
 
-async function measure(runs) {
-  const { desktopEnvironment, prepareBuild, prepareDesktop } = await import('../scripts/setup/steps.mjs')
-  const electron = await prepareDesktop()
-  await prepareBuild()
-  const screen = process.platform === 'linux' ? await startDisplay() : null
-  const env = { ...process.env, ...desktopEnvironment(electron), ...(screen === null ? {} : { DISPLAY: screen.display }) }
-  const data = mkdtempSync(path.join(os.tmpdir(), 'quorate-bench-'))
-  try {
-    const first = await measureStart({ electron, env, data })
-    say(`first run: usable after ${first.usableMs} ms`)
-    const later = []
-    for (let run = 1; run <= runs; run++) {
-      later.push(await measureStart({ electron, env, data }))
-      say(`run ${run}: usable after ${later.at(-1).usableMs} ms`)
-    }
-    const idle = process.platform !== 'linux' ? null : (await measureStart({ electron, env, data, whileRunning: async (pid) => (await sleep(SETTLE_MS), memoryOf(pid)) })).seen
-    const usable = later.map((each) => each.usableMs)
-    return {
-      electron: electron.version, cpus: os.cpus().length, firstRunMs: first.usableMs,
-      usableMs: { median: median(usable), min: Math.min(...usable), max: Math.max(...usable), runs: usable },
-      firstPaintMs: median(later.map((each) => each.firstPaintMs)), idle, budget: { usableMs: 1_200, pssMegabytes: 350 },
-    }
-  } finally {
-    screen?.stop()
-    rmSync(data, { recursive: true, force: true })
+async function measure(runs, electron, trial, env) {
+  const switches = trial.hasSandbox ? [] : ['--no-sandbox']
+  const [file, script] = layOutEmpty(electron, trial)
+  // Else the first flush of a node waits for the files that were just copied.
+  execFileSync('sync')
+  const rounds = []
+  for (let run = 0; run <= runs; run++) {
+    const empty = await measureStart(() => trial.start([...switches, script], { env, file }), run === runs)
+    const own = await measureStart(() => trial.start([...switches, '--report-start'], { env }), run === runs)
+    console.error(`run ${run}: empty window ${empty.firstPaintMs} ms, first paint ${own.firstPaintMs} ms, usable ${own.usableMs} ms`)
+    rounds.push({ ...own, emptyMs: empty.firstPaintMs, emptyMemory: empty.memory })
+  }
+  const all = (name) => rounds.slice(1).map((each) => each[name])
+  const [emptyMs, firstPaintMs, shellMs, usableMs] = ['emptyMs', 'firstPaintMs', 'shellMs', 'usableMs'].map((name) => median(all(name)))
+  const { memory: idle, emptyMemory } = rounds.at(-1)
+  const figures = { pssMegabytes: idle.pssMegabytes, firstPaintRatio: rounded(firstPaintMs / emptyMs), usableRatio: rounded(usableMs / emptyMs) }
+  return {
+    electron: electron.version, cpus: os.cpus().length, installed: trial.whyNot === null, sandbox: trial.hasSandbox, firstRunMs: rounds[0].usableMs, firstPaintMs, shellMs,
+    usableMs: { median: usableMs, min: Math.min(...all('usableMs')), max: Math.max(...all('usableMs')), runs: all('usableMs') },
+    idle, emptyWindow: { firstPaintMs: emptyMs, ...emptyMemory },
+    budgets: Object.fromEntries(Object.entries(BUDGET).map(([name, budget]) => [name, { measured: figures[name], budget, met: figures[name] <= budget }])),
   }
 }
 
 // Standard output is for the JSON.
 console.log = console.error
 await runStep(async () => {
-  await ensureDependencies()
-  await ensureNode(import.meta.url)
+  if (process.platform !== 'linux') throw new SetupFailure('This benchmark measures the .deb.', 'run it on Linux.')
   const { values } = parseArgs({ options: { runs: { type: 'string', default: '5' } } })
-  const result = await measure(Math.max(1, Number(values.runs)))
-  process.stdout.write(`${JSON.stringify(result, null, 2)}\n`)
-  process.exit(0)
+  await prepareTests()
+  const [electron, trial, screen] = [await prepareDesktop(), await openTrial(), await startDisplay()]
+  if (trial.whyNot !== null) console.error(`Measuring the unpacked files: ${trial.whyNot}.`)
+  try {
+    process.stdout.write(`${JSON.stringify(await measure(Math.max(1, Number(values.runs)), electron, trial, { DISPLAY: screen.display }), null, 2)}\n`)
+  } finally {
+    await trial.close()
+    screen.stop()
+  }
 })

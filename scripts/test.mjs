@@ -65,7 +65,7 @@ async function campaigns() {
 }
 
 async function runAll() {
-  const { prepareBuild, prepareDesktop, prepareTests } = await import('./setup/steps.mjs')
+  const { canTestPackage, prepareBuild, prepareDesktop, prepareTests } = await import('./setup/steps.mjs')
   const { runEndToEnd } = await import('./e2e.mjs')
   const missing = await prepareTests()
   const electron = await prepareDesktop().catch((error) => (warn(error), null))
@@ -94,6 +94,7 @@ async function runAll() {
       part('Integration tests, one at a time', () => vitest('integration', ['integration'])),
       part('Unit, renderer and architecture tests', () => vitest('unit', ['unit', 'mocking', 'renderer', 'architecture'], NICE.unit)),
     ])
+    await part('The installed package', () => (canTestPackage(missing, electron) ? vitest('package', ['package']) : { passed: 0, failed: 0, skipped: 1 }))
     await part('End-to-end tests', () => runEndToEnd({ electron, missing, extra: ['--grep-invert=@pictures'] }))
   }
   await Promise.all([checking(), simulating(), waiting()])

@@ -19,7 +19,9 @@ const WINDOW = [
 ]
 const UNPACK = [command('unzip', 'unzip')]
 const COMPILE = [command('python3', 'python3'), command('make', 'make'), command('g++', 'g++')]
+const DEB = [command('dpkg-deb', 'dpkg')]
 const TESTS = [
+  ...DEB,
   command('Xvfb', 'xvfb'),
   command('xauth', 'xauth'),
   command('chromium', 'chromium'),
@@ -30,7 +32,7 @@ const TESTS = [
   command('sshd', 'openssh-server'),
   { kind: 'font', name: 'a Chinese font', debian: ['fonts-wqy-microhei'] },
 ]
-export const NEEDS = { window: WINDOW, unpack: UNPACK, compile: COMPILE, tests: TESTS }
+export const NEEDS = { window: WINDOW, unpack: UNPACK, compile: COMPILE, deb: DEB, tests: TESTS }
 
 /** The path of a command, or undefined. */
 export function findCommand(name) {

@@ -2,6 +2,7 @@
 import { buildApp } from '../build.mjs'
 import { ensureElectron } from './electron.mjs'
 import { NEEDS, requireNeeds, wishFor } from './packages.mjs'
+import { say } from './say.mjs'
 import { ensureSqlite } from './sqlite.mjs'
 
 /** Everything the desktop app needs to run on this machine: an Electron, its libraries, and SQLite for it. */
@@ -14,6 +15,13 @@ export async function prepareDesktop() {
 
 /** What only tests use; what cannot be had is named, and the tests that need it are skipped aloud. */
 export const prepareTests = () => wishFor(NEEDS.tests, 'Some tests will be skipped')
+
+/** Says so where the package cannot be tested. */
+export function canTestPackage(missing, electron) {
+  const can = process.platform === 'linux' && electron !== null && !missing.includes('dpkg-deb') && !missing.includes('Xvfb')
+  if (!can) say.note('SKIPPED: the test of the package, which needs Linux, Electron, dpkg-deb and Xvfb.')
+  return can
+}
 
 export const prepareBuild = buildApp
 

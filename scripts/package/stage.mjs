@@ -1,0 +1,67 @@
+// Lays out what a package holds beside Electron. Reads the build in out/, and changes nothing there.
+import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import path from 'node:path'
+import { gzipSync } from 'node:zlib'
+import { build } from 'vite'
+import { inRoot } from '../setup/places.mjs'
+import { manPage } from './man-page.mjs'
+
+export const manifest = JSON.parse(readFileSync(inRoot('package.json'), 'utf8'))
+
+const SHARING_CHUNKS = ['console', 'cli', 'sim-worker']
+/** The first is on the way to the first paint; the others are copied to hosts. */
+const SINGLE_FILES = ['index', 'agent', 'keeper', 'entrance']
+const LICENCES = 'licences.md'
+
+/** Libraries try to load faster native parts, and would look for them outside of the package. */
+const withoutAddons = {
+  name: 'quorate:without-addons',
+  enforce: 'pre',
+  resolveId: { filter: { id: /^(cpu-features|bufferutil|utf-8-validate)$|\.node$/ }, handler: (id) => `\0absent:${path.basename(id)}.cjs` },
+  load: { filter: { id: /absent:/ }, handler: () => 'module.exports = null; throw new Error("Not in this package.")' },
+}
+
+/** Bundles the libraries in, so that only code that can run is packed. Names stay, for stack traces. */
+const bundle = (names, outDir) => build({
+  root: inRoot(), configFile: false, logLevel: 'error', publicDir: false, plugins: [withoutAddons],
+  ssr: { noExternal: true, external: ['electron'] },
+  define: { __dirname: 'import.meta.dirname' },
+  build: {
+    ssr: true, outDir, emptyOutDir: false, target: 'node20.18', reportCompressedSize: false, license: names.length > 1 && { fileName: LICENCES },
+    rolldownOptions: {
+      input: Object.fromEntries(names.map((name) => [name, inRoot('out', 'main', `${name}.js`)])),
+      output: { format: 'es', entryFileNames: '[name].js', chunkFileNames: 'chunks/[name].js', comments: false, minify: { mangle: false, compress: false } },
+    },
+  },
+})
+
+function put(file, content) {
+  mkdirSync(path.dirname(file), { recursive: true })
+  writeFileSync(file, content)
+}
+
+function take(file) {
+  const text = readFileSync(file, 'utf8')
+  rmSync(file)
+  return text
+}
+
+/** Fills `folder`: `app` becomes app.asar, `beside` lies next to it, and `usr` goes to /usr on Linux. */
+export async function stage(folder, electron) {
+  const at = (name) => path.join(folder, name)
+  for (const names of [SHARING_CHUNKS, ...SINGLE_FILES.map((name) => [name])]) await bundle(names, at('app/out/main'))
+  for (const part of ['out/preload', 'out/renderer', 'resources/icons/256x256.png']) cpSync(inRoot(part), at(`app/${part}`), { recursive: true })
+  const { name, productName, desktopName, version, description, author, homepage = '', license, type, main } = manifest
+  put(at('app/package.json'), JSON.stringify({ name, productName, desktopName, version, description, author, homepage, license, type, main }))
+
+  const licences = [readFileSync(inRoot('LICENSE'), 'utf8'), ...['main', 'renderer'].map((part) => take(at(`app/out/${part}/${LICENCES}`)))].join('\n')
+  put(at(`beside/${LICENCES}`), licences)
+  cpSync(electron.sqliteBinding ?? inRoot('node_modules', 'better-sqlite3', 'prebuilds', `${process.platform}-${process.arch}.node`), at('beside/better_sqlite3.node'))
+  if (process.platform !== 'linux') return
+
+  put(at('usr/share/doc/quorate/copyright'), licences)
+  put(at('usr/share/man/man1/quorate.1.gz'), gzipSync(manPage(version)))
+  cpSync(inRoot('resources', 'icon.svg'), at('usr/share/icons/hicolor/scalable/apps/quorate.svg'))
+  mkdirSync(at('usr/bin'))
+  symlinkSync(`/opt/${productName}/bin/quorate`, at('usr/bin/quorate'))
+}
