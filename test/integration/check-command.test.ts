@@ -3,6 +3,7 @@ import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { runHere } from './support/command-here'
 import { quorate, type Ended } from './support/quorate'
 
 let folder: string
@@ -28,6 +29,9 @@ async function run(argv: readonly string[], input = '', { whileSearching, whileR
   const told = await ended
   return { ...told, json: () => JSON.parse(told.stdout) as Record<string, unknown> }
 }
+
+/** The same in this process, with the input in a file. */
+const judge = (argv: readonly string[], input: string): Promise<Ended> => runHere('check', ...argv.map((word) => (word === '-' ? file('input', input) : word)))
 
 type Event = readonly [process: number | string, type: string, f: string, value?: unknown, key?: unknown]
 const ndjson = (events: readonly Event[]): string => events.map(([process, type, f, value = null, key], i) =>
@@ -59,8 +63,8 @@ describe('verdicts and exit codes', () => {
     ['lock', 'one after the other', serial([0, 'ok', 'acquire'], [0, 'ok', 'release'], [1, 'ok', 'acquire'], [1, 'ok', 'release'])],
     ['list-append', 'a serial history', serial([0, 'ok', 'txn', [['append', 'x', 1]]], [1, 'ok', 'txn', [['r', 'x', [1]], ['append', 'x', 2]]])],
   ])('%s: %s is linearizable', async (model, _story, text) => {
-    const { code, stdout, stderr, json } = await run(['-', '--model', model, '--json'], text)
-    expect({ code, stderr, verdict: stdout === '' ? null : json()['verdict'] }).toEqual({ code: 0, stderr: '', verdict: 'linearizable' })
+    const { code, stdout, stderr } = await judge(['-', '--model', model, '--json'], text)
+    expect({ code, stderr, told: JSON.parse(stdout || 'null') as unknown }).toMatchObject({ code: 0, stderr: '', told: { verdict: 'linearizable' } })
   })
 
   test.each<[string, string, string]>([
@@ -70,9 +74,9 @@ describe('verdicts and exit codes', () => {
     ['lock', 'two holders', serial([0, 'ok', 'acquire'], [1, 'ok', 'acquire'])],
     ['list-append', 'a stale read', serial([0, 'ok', 'txn', [['append', 'x', 1]]], [1, 'ok', 'txn', [['r', 'x', []]]])],
   ])('%s: %s is not', async (model, _story, text) => {
-    const { code, json } = await run(['-', '--model', model, '--json'], text)
+    const { code, stdout } = await judge(['-', '--model', model, '--json'], text)
     expect(code).toBe(1)
-    expect(json()['verdict']).toBe('not-linearizable')
+    expect(JSON.parse(stdout)).toMatchObject({ verdict: 'not-linearizable' })
   })
 
   test('a search that gets no time is inconclusive, and so is one that is interrupted', async () => {
@@ -164,7 +168,7 @@ describe('what cannot be judged ends with 7 and says what was expected', () => {
     ['no transaction', ['-', '--model', 'list-append'], '{"process": 0, "type": "invoke", "f": "txn", "value": [["put", 1, 2]]}', /Line 1: expected a micro-operation/],
     ['EDN that ends early', ['-', '--model', 'register'], '{:process 0, :type :invoke', /Line 1: expected }/],
   ])('%s', async (_story, argv, input, message) => {
-    const { code, stdout, stderr } = await run(argv, input)
+    const { code, stdout, stderr } = await judge(argv, input)
     expect({ code, stdout }).toEqual({ code: 7, stdout: '' })
     expect(stderr).toMatch(message)
   })

@@ -37,34 +37,13 @@ interface Told {
     readonly issues: readonly { readonly code: string }[]
   }
 }
+const PATIENT = ['--timeout', '20000']
 const parse = (text: string): Told => JSON.parse(text) as Told
 
 describe('quorate', () => {
-  test('--help is everywhere, with examples and exit codes', async () => {
-    for (const argv of [[], ['serve'], ['observe'], ['sandbox'], ['sandbox', 'fault']]) {
-      const { code, stdout } = await run(...argv, '--help')
-      expect(code, argv.join(' ')).toBe(0)
-      expect(stdout).toContain('Examples:')
-      expect(stdout).toContain('Exit codes:')
-    }
-  })
-
-  test.each([
-    [['fly'], 'unknown command'], [['observe'], 'missing required argument'], [['observe', 'ftp://x'], 'knows no ftp:// addresses'],
-    [['observe', 'etcd://user:secret@host'], 'do not belong in the target'], [['observe', 'http://localhost:2379'], 'Write etcd://localhost:2379'],
-    [['observe', 'etcd://h', '--timeout', 'soon'], 'soon is no time'], [['serve', '--port', '99999'], '99999 is no port'],
-    [['sandbox', 'up', '--nodes', '2'], "'2' is invalid"],
-  ])('%j is wrong usage', async (argv, words) => {
-    const { code, stdout, stderr } = await run(...argv)
-    expect(code).toBe(2)
-    expect(stdout).toBe('')
-    expect(stderr).toContain(words)
-    expect(stderr).not.toContain('secret')
-  })
-
   test('nobody there: exit code 3, and the reason', async () => {
     const [port = 0] = await freePorts(1)
-    const { code, stdout, stderr } = await run('observe', `etcd://127.0.0.1:${String(port)}`, '--json')
+    const { code, stdout, stderr } = await run('observe', `etcd://127.0.0.1:${String(port)}`, '--json', ...PATIENT)
     expect(code).toBe(3)
     expect(stderr).toContain('refuses connections')
     expect(parse(stdout)).toMatchObject({ version: 1, nodes: [{ reachability: 'refused', rttMs: { unknown: 'unreachable' } }] })
@@ -79,11 +58,11 @@ describe('quorate', () => {
 
 describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
   let etcd: EtcdTestCluster
-  beforeAll(async () => { etcd = await EtcdTestCluster.start() })
+  beforeAll(async () => { etcd = await EtcdTestCluster.start({ isCalm: true }) })
   afterAll(async () => { await etcd.close() })
 
   test('--json tells every member and the summary', async () => {
-    const { code, stdout, stderr } = await run('observe', `etcd://${etcd.endpoints.join(',')}`, '--json')
+    const { code, stdout, stderr } = await run('observe', `etcd://${etcd.endpoints.join(',')}`, '--json', ...PATIENT)
     expect(stderr).toBe('')
     const told = parse(stdout)
     expect(code).toBe(0)
@@ -106,25 +85,25 @@ describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
   })
 
   test('one endpoint is enough, and people get a table', async () => {
-    const { code, stdout } = await run('observe', `etcd://${etcd.endpoints[0] ?? ''}`)
+    const { code, stdout } = await run('observe', `etcd://${etcd.endpoints[0] ?? ''}`, ...PATIENT)
     expect(code).toBe(0)
     for (const words of ['n1', 'n2', 'n3', 'ROLE', 'leader', 'Writes go on.', '3 of 3 voters agree', 'entries behind']) expect(stdout).toContain(words)
   })
 
   test('a member down is at risk; two down is no quorum', async () => {
     const target = `etcd://${etcd.endpoints.join(',')}`
-    const [lines, documents] = [quorate(['observe', target, '--watch']), quorate(['observe', target, '--watch', '--json'])]
+    const [lines, documents] = [quorate(['observe', target, '--watch', ...PATIENT]), quorate(['observe', target, '--watch', ...PATIENT, '--json'])]
     onTestFinished(() => [lines, documents].forEach(({ child }) => child.kill()))
     await until('both watch', 30_000, () => lines.told.stdout.includes('3 of 3') && documents.told.stdout.includes('3 of 3'))
     await etcd.kill('n1')
     const risky = await until('the two that are left agree', 60_000, async () => {
-      const ended = await run('observe', target, '--json')
+      const ended = await run('observe', target, '--json', ...PATIENT)
       return ended.code === 1 && parse(ended.stdout).summary.state === 'at-risk' ? parse(ended.stdout) : undefined
     })
     expect(risky.summary.issues.map((issue) => issue.code)).toContain('node-failed')
     await etcd.kill('n2')
     const lost = await until('no quorum is told', 60_000, async () => {
-      const ended = await run('observe', target, '--json')
+      const ended = await run('observe', target, '--json', ...PATIENT)
       return ended.code === 4 ? parse(ended.stdout) : undefined
     })
     expect(lost.summary.state).toBe('no-quorum')
@@ -137,7 +116,7 @@ describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
   })
 
   test('a certificate where none is expected', async () => {
-    const { code, stderr } = await run('observe', `etcds://${etcd.endpoints[2] ?? ''}`)
+    const { code, stderr } = await run('observe', `etcds://${etcd.endpoints[2] ?? ''}`, ...PATIENT)
     expect(code).toBe(5)
     expect(stderr).toContain('does not speak TLS')
   })

@@ -77,14 +77,15 @@ describe.each([['raft', 3], ['paxos', 3], ['pbft', 4]] as const)('%s, %i members
 
   test('a member that was away for long catches up from a snapshot', async () => {
     const cluster = await testCluster(size, { protocol, options: { snapshotAfterEntries: 200 } })
-    const { writers } = await writersOn(cluster)
+    // More writers would only make the entries of PBFT larger.
+    const { writers } = await writersOn(cluster, 2)
     await progress(writers, 20)
     const leader = await waitForLeader(cluster)
     const away = present(othersOf(cluster, leader.nodeId)[0], 'another member')
     await cluster.agent(away).kill()
     const snapshotIndex = async () => Number((await cluster.agent(leader.nodeId).observe()).extras['snapshotIndex'])
     const before = await snapshotIndex()
-    await until('a snapshot well beyond what the member has', 60_000, async () => await snapshotIndex() > before + 400)
+    await until('a snapshot well beyond what the member has', 180_000, async () => await snapshotIndex() > before + 400)
     await cluster.start(away)
     await until('the snapshot is installed', 30_000, async () => Number((await cluster.agent(away).observe()).extras['snapshotsInstalled']) > 0)
     await progress(writers, 5)

@@ -3,7 +3,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import path from 'node:path'
 import { expect, test } from 'vitest'
 import type { ConsoleClient } from '../../src/wire/client'
-import { clientOn, createCluster, derivationOf, momentOf, startConsole, stateOf, untilState, value } from './support/console'
+import { clientOn, createCluster, derivationOf, momentOf, startCalmConsole, startConsole, stateOf, untilState, value } from './support/console'
 import { temporaryFolder } from './support/folders'
 import { expectKept, progress, startWriters, written } from './support/soundness'
 import { until } from './support/until'
@@ -21,30 +21,39 @@ function flipByte(directory: string, writer: string): void {
 }
 
 async function damage(client: ConsoleClient, clusterId: string, nodeId: string): Promise<void> {
+  // The others may have acknowledged every write without it.
+  await until(`${nodeId} to have the first writes`, 30_000, async () => (await momentOf(client, clusterId)).observations.some((each) => each.nodeId === nodeId && Number(each.extras['entriesApplied']) > 20))
   value(await client.call('sandbox.node', { clusterId, nodeId, action: 'kill' }))
   const node = (await stateOf(client, clusterId)).nodes.find((each) => each.nodeId === nodeId)
   flipByte(node?.directory ?? '', 'w0')
   expect(await client.call('sandbox.node', { clusterId, nodeId, action: 'start' })).toMatchObject({ ok: false, error: { code: 'log-corrupt' } })
 }
 
+/** At first the console knows only that the member is down. */
+const untilDamaged = (client: ConsoleClient, clusterId: string) => until('the damage to be told', 60_000, async () => {
+  const each = await derivationOf(client, clusterId)
+  return each.state === 'at-risk' && each.issues.some(({ code }) => code === 'member-damaged') && each
+})
+
 test.each(['raft', 'paxos'] as const)('a damaged member of %s does not count, and is filled again from the others, never from one alone', async (protocol) => {
-  const { client } = await startConsole()
+  const { client } = await startCalmConsole()
   const { id, leader } = await createCluster(client, 3, 'Story', protocol)
   const operations = await clientOn(client, id)
   const writers = await startWriters(operations, 2)
   await progress(writers, 60)
   const [damaged = '', other = ''] = ['n1', 'n2', 'n3'].filter((each) => each !== leader)
   await damage(client, id, damaged)
-  const risky = await untilState(client, id, 'at-risk')
+  const risky = await untilDamaged(client, id)
   expect(risky).toMatchObject({ margin: { voters: 3, agreeing: 2, canLose: 0 }, sentence: { rest: [{}, { parameters: { troubleKey: 'trouble.damaged', names: damaged } }] } })
   expect(risky.issues.find(({ code }) => code === 'member-damaged')).toMatchObject({ nodeId: damaged, severity: 'critical', advice: 'advice.refill' })
   expect(await client.call('sandbox.member', { clusterId: id, change: { kind: 'refill', nodeId: other } })).toMatchObject({ ok: false, error: { code: 'wrong-state' } })
 
   expect(value(await client.call('sandbox.member', { clusterId: id, change: { kind: 'refill', nodeId: damaged } }))).toEqual({ nodeId: 'n4' })
   const whole = await until('three voters that agree', 60_000, async () => {
-    expect((await stateOf(client, id)).operation?.failure ?? null).toBeNull()
+    const { operation } = await stateOf(client, id)
+    expect(operation?.failure ?? null).toBeNull()
     const each = await derivationOf(client, id)
-    return each.state === 'quorate' && each.topology.nodes.length === 3 ? each : undefined
+    return operation?.phase === 'done' && each.state === 'quorate' && each.topology.nodes.length === 3 ? each : undefined
   })
   expect(whole.topology.nodes.map((node) => node.id)).not.toContain(damaged)
   await Promise.all(writers.map((writer) => writer.stop()))
@@ -67,7 +76,7 @@ test('a damaged member of PBFT comes back under its own name, and votes once it 
   const before = await written(operations, 60)
   // The primary, in a group that nobody asks anything: no view would end by itself.
   await damage(client, id, 'n1')
-  expect(await untilState(client, id, 'at-risk')).toMatchObject({ margin: { agreeing: 3, canLose: 0 }, sentence: { rest: [{}, { parameters: { troubleKey: 'trouble.damaged' } }] } })
+  expect(await untilDamaged(client, id)).toMatchObject({ margin: { agreeing: 3, canLose: 0 }, sentence: { rest: [{}, { parameters: { troubleKey: 'trouble.damaged' } }] } })
   const refill = () => client.call('sandbox.member', { clusterId: id, change: { kind: 'refill', nodeId: 'n1' } })
   expect(value(await refill())).toEqual({ nodeId: 'n1' })
   await until('it says that it is refilled', 30_000, async () => {
@@ -96,7 +105,7 @@ test('a member whose folder is gone is no new member: it has forgotten how it vo
   const { nodes } = await stateOf(client, id)
   rmSync(nodes.find(({ nodeId }) => nodeId === lost)?.directory ?? '', { recursive: true })
   expect(await start()).toMatchObject({ ok: false, error: { code: 'log-corrupt' } })
-  expect(await untilState(client, id, 'at-risk')).toMatchObject({ sentence: { rest: [{}, { parameters: { troubleKey: 'trouble.damaged' } }] } })
+  expect(await untilDamaged(client, id)).toMatchObject({ sentence: { rest: [{}, { parameters: { troubleKey: 'trouble.damaged' } }] } })
 })
 
 test('writes that a majority forgot are told for as long as one member still knows of them', async () => {

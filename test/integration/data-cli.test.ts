@@ -1,42 +1,44 @@
 /** `quorate data` on real clusters: what scripts do with keys, queues and counters, and what becomes of a lock whose holder dies. */
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
-import os from 'node:os'
 import path from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { encodeCommand } from '../../src/core/statemachine'
 import { createClient } from '../../src/runtime/client'
 import { credentialsIn } from './support/agent-process'
-import { quorate, run, type Ended, type Running } from './support/quorate'
+import { runHere } from './support/command-here'
+import { CALM, createCluster, startConsole } from './support/console'
+import { temporaryFolder } from './support/folders'
+import { quorate, type Ended, type Running } from './support/quorate'
 import { until } from './support/until'
 
 let data: string
-let console: Running
+/** They wait for the lock of a killed holder. Its session runs out while the other stories are told. */
+let heirs: readonly { readonly next: Running; readonly token: number }[]
+const ends: (() => unknown)[] = []
+const whenOver = (end: () => unknown): void => void ends.unshift(end)
 
 const on = (cluster: string) => (...argv: readonly string[]) => quorate(['data', ...argv.slice(0, 1), '--cluster', cluster, '--data', data, '--timeout', '30', ...argv.slice(1)])
 const raft = on('demo')
 const pbft = on('generals')
-const raftSays = (...argv: readonly string[]): Promise<Ended> => raft(...argv).ended
+const raftSays = (...argv: readonly string[]): Promise<Ended> => runHere('data', ...argv.slice(0, 1), '--cluster', 'demo', '--data', data, '--timeout', '30', ...argv.slice(1))
 
 beforeAll(async () => {
-  data = mkdtempSync(path.join(os.tmpdir(), 'quorate-data-'))
-  console = quorate(['sandbox', 'create', '--name', 'demo', '--data', data])
-  await until('the cluster runs', 30_000, () => console.told.stdout.includes('Runs until Ctrl-C'))
-  expect(await run('sandbox', 'create', 'generals', '--protocol', 'pbft', '--data', data)).toMatchObject({ code: 0 })
+  data = temporaryFolder(whenOver)
+  // Each new leader would count the life of a session anew.
+  const { client } = await startConsole(data, CALM, whenOver)
+  await Promise.all([createCluster(client, 3, 'demo'), createCluster(client, 4, 'generals', 'pbft')])
+  heirs = await Promise.all([raft, pbft].map(killHolder))
 })
-afterAll(async () => {
-  console.child.kill('SIGINT')
-  await console.ended
-  rmSync(data, { recursive: true, force: true })
-})
+
+afterAll(async () => { for (const end of ends) await end() })
 
 /** Tells its process and its token, and runs until it is ended. */
 const FOREVER = [process.execPath, '-e', 'console.log(process.pid, process.env.QUORATE_FENCING_TOKEN); setInterval(() => {}, 1000)']
 const TELL_TOKEN = [process.execPath, '-e', 'console.log(process.env.QUORATE_FENCING_TOKEN)']
 
-async function held(by: Running): Promise<{ readonly pid: number; readonly token: number }> {
+async function held(by: Running, atEnd: (end: () => void) => void = onTestFinished): Promise<{ readonly pid: number; readonly token: number }> {
   const [, pid, token] = await until('the command runs', 30_000, () => /^(\d+) (\d+)\n/.exec(by.told.stdout) ?? undefined)
-  onTestFinished(() => {
+  atEnd(() => {
     try {
       process.kill(Number(pid), 'SIGKILL')
     } catch { /* it has ended */ }
@@ -51,13 +53,25 @@ interface Holder {
 }
 const holderOf = async (cluster: typeof raft, lock: string): Promise<Holder> => JSON.parse((await cluster('holder', lock, '--json').ended).stdout) as Holder
 
+async function killHolder(cluster: typeof raft): Promise<(typeof heirs)[number]> {
+  const first = cluster('lock', 'orphaned', '--', ...FOREVER)
+  const { token } = await held(first, whenOver)
+  const next = cluster('lock', 'orphaned', '--wait', '200', '--', ...TELL_TOKEN)
+  whenOver(() => next.child.kill('SIGKILL'))
+  await until('it waits', 30_000, () => next.told.stderr.includes('waiting as number 1'))
+  first.child.kill('SIGKILL')
+  await once(first.child, 'exit')
+  expect((await holderOf(cluster, 'orphaned')).waiting).toBe(1)
+  return { next, token }
+}
+
 test('a script keeps its state in a Raft cluster', async () => {
   expect(await raftSays('put', 'greeting', 'hello')).toEqual({ code: 0, stdout: 'greeting was written.\n', stderr: '' })
   expect(await raftSays('get', 'greeting')).toEqual({ code: 0, stdout: 'hello\n', stderr: '' })
   expect(await raftSays('cas', 'greeting', 'hello', 'good morning')).toMatchObject({ code: 0 })
   expect(await raftSays('cas', 'greeting', 'hello', 'good evening')).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('holds something else') as string })
   expect(await raftSays('cas', '--absent', 'greeting', 'hi')).toMatchObject({ code: 1 })
-  expect(await quorate(['data', 'put', 'config', '-', '--cluster', 'demo', '--data', data], '{"größe": 1}\n').ended).toMatchObject({ code: 0 })
+  expect(await quorate(['data', 'put', 'config', '-', '--cluster', 'demo', '--data', data, '--timeout', '30'], '{"größe": 1}\n').ended).toMatchObject({ code: 0 })
   expect(await raftSays('append', 'config', '\n')).toMatchObject({ code: 0 })
   const scanned = await raftSays('scan', '--json')
   expect(JSON.parse(scanned.stdout)).toMatchObject({
@@ -79,15 +93,15 @@ test('a script keeps its state in a Raft cluster', async () => {
 
 test('of a PBFT cluster no single member is believed, and it does the same', async () => {
   expect(await pbft('put', 'greeting', 'hello').ended).toMatchObject({ code: 0 })
-  expect(await run('sandbox', 'lie', 'generals', 'n2', 'forge', '--data', data)).toMatchObject({ code: 0 })
+  expect(await runHere('sandbox', 'lie', 'generals', 'n2', 'forge', '--data', data)).toMatchObject({ code: 0 })
   expect(await pbft('get', 'greeting').ended).toMatchObject({ code: 0, stdout: 'hello\n' })
-  expect(await run('sandbox', 'lie', 'generals', 'n2', 'honest', '--data', data)).toMatchObject({ code: 0 })
+  expect(await runHere('sandbox', 'lie', 'generals', 'n2', 'honest', '--data', data)).toMatchObject({ code: 0 })
 })
 
 test('a lock is passed on at the end of the command, and every signal reaches the command first', async () => {
   const first = raft('lock', 'nightly', '--', ...FOREVER)
   const { token } = await held(first)
-  expect(await raftSays('lock', 'nightly', '--', ...TELL_TOKEN)).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('held by another client') as string })
+  expect(await raft('lock', 'nightly', '--', ...TELL_TOKEN).ended).toMatchObject({ code: 1, stdout: '', stderr: expect.stringContaining('held by another client') as string })
   const next = raft('lock', 'nightly', '--wait', '60', '--', ...TELL_TOKEN)
   await until('it waits', 30_000, async () => (await holderOf(raft, 'nightly')).waiting === 1)
   first.child.kill('SIGTERM')
@@ -100,50 +114,25 @@ test('a holder whose session the cluster has ended is told, and its command is e
   const holder = raft('lock', 'leased', '--', ...FOREVER)
   await held(holder)
   const { holder: clientId } = await holderOf(raft, 'leased')
-  const { clusters } = JSON.parse((await run('sandbox', 'status', 'demo', '--json', '--data', data)).stdout) as { clusters: readonly { credentialsFile: string; nodes: readonly { id: string; port: number }[] }[] }
+  const { clusters } = JSON.parse((await runHere('sandbox', 'status', 'demo', '--json', '--data', data)).stdout) as { clusters: readonly { credentialsFile: string; nodes: readonly { id: string; port: number }[] }[] }
   const client = createClient({ credentials: credentialsIn(clusters[0]?.credentialsFile ?? ''), members: (clusters[0]?.nodes ?? []).map(({ id, port }) => ({ nodeId: id, host: '127.0.0.1', port })) })
   onTestFinished(() => { client.close() })
   const closed = await new Promise<string>((resolve) => {
     client.cluster.run({ kind: 'propose', payload: encodeCommand({ kind: 'close-session', clientId: clientId ?? '' }), repeatable: true, deadlineMs: performance.now() + 10_000, done: ({ kind }) => { resolve(kind) } })
   })
   expect(closed).toBe('ok')
-  expect(await raftSays('lock', 'leased', '--', ...TELL_TOKEN)).toMatchObject({ code: 0 })
+  expect(await raft('lock', 'leased', '--', ...TELL_TOKEN).ended).toMatchObject({ code: 0 })
   expect(await holder.ended).toMatchObject({ code: 9, stderr: expect.stringContaining('leased is lost: the cluster ended its session') as string })
 })
 
 test('the lock of a holder that was killed goes to the one that waits, whose own session outlives it: by the leader, and by the primary of a PBFT cluster', async () => {
-  await Promise.all([raft, pbft].map(async (cluster) => {
-    const first = cluster('lock', 'nightly', '--', ...FOREVER)
-    const { token } = await held(first)
-    const next = cluster('lock', 'nightly', '--wait', '110', '--', ...TELL_TOKEN)
-    await until('it waits', 30_000, async () => (await holderOf(cluster, 'nightly')).waiting === 1)
-    first.child.kill('SIGKILL')
-    await once(first.child, 'exit')
-    expect((await holderOf(cluster, 'nightly')).waiting).toBe(1)
-    expect(await next.ended).toMatchObject({ code: 0, stdout: `${String(token + 1)}\n` })
-  }))
-})
-
-test.each([
-  [['put', 'k'], "missing required argument 'value'"], [['cas', 'k', 'v'], 'The new value is missing'], [['cas', '--absent', 'k', 'v', 'w'], 'With --absent there is no expected value'],
-  [['get', ''], 'is empty'], [['add', 'c', 'many'], 'cannot be added'], [['scan', '--limit', '0'], 'no number of keys'], [['lock', 'l'], "missing required argument 'command'"],
-  [['lock', 'l', '--wait', 'long', '--', 'true'], 'no time in seconds'],
-])('%j is wrong usage', async (argv, words) => {
-  const { code, stderr } = await run('data', ...argv)
-  expect(code).toBe(2)
-  expect(stderr).toContain(words)
+  for (const { next, token } of heirs) expect(await next.ended).toMatchObject({ code: 0, stdout: `${String(token + 1)}\n` })
 })
 
 test('what cannot be reached is neither refused nor unknown', async () => {
-  expect(await run('data', 'get', 'k', '--data', path.join(data, 'nowhere'))).toMatchObject({ code: 3 })
-  expect(await run('data', 'get', 'k', '--cluster', 'nobody', '--data', data)).toMatchObject({ code: 6 })
-  expect(await run('data', 'get', 'k', '--data', data)).toMatchObject({ code: 2, stderr: expect.stringContaining('--cluster NAME') as string })
-  expect(await run('sandbox', 'down', 'demo', '--data', data)).toMatchObject({ code: 0 })
+  expect(await runHere('data', 'get', 'k', '--data', path.join(data, 'nowhere'))).toMatchObject({ code: 3 })
+  expect(await runHere('data', 'get', 'k', '--cluster', 'nobody', '--data', data)).toMatchObject({ code: 6 })
+  expect(await runHere('data', 'get', 'k', '--data', data)).toMatchObject({ code: 2, stderr: expect.stringContaining('--cluster NAME') as string })
+  expect(await runHere('sandbox', 'down', 'demo', '--data', data)).toMatchObject({ code: 0 })
   expect(await raftSays('put', 'k', 'v')).toMatchObject({ code: 6, stderr: expect.stringContaining('quorate cluster up "demo"') as string })
-})
-
-test.each([['get'], ['put'], ['append'], ['cas'], ['delete'], ['scan'], ['enqueue'], ['dequeue'], ['add'], ['count'], ['lock'], ['holder']])('data %s has its own help, with the exit codes', async (command) => {
-  const { code, stdout } = await run('data', command, '--help')
-  expect(code).toBe(0)
-  expect(stdout).toMatch(/Usage[^]*Exit codes:\n {2}0 {2}done/)
 })

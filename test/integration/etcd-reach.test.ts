@@ -74,7 +74,7 @@ describe.skipIf(!etcdInstalled())('etcd with TLS and client certificates', () =>
   let etcd: EtcdTestCluster
   beforeAll(async () => {
     files = makeCertificates(path.join(scratch, 'tls'))
-    etcd = await EtcdTestCluster.start({ tls: files, clientCertificates: true })
+    etcd = await EtcdTestCluster.start({ isCalm: true, tls: files, clientCertificates: true })
   })
   afterAll(async () => { await etcd.close() })
   const target = (change: Partial<NonNullable<Target['tls']>> = {}): Target => ({
@@ -222,7 +222,7 @@ describe('a certificate that is no good', () => {
 describe.skipIf(!etcdInstalled())('etcd with users', () => {
   let etcd: EtcdTestCluster
   beforeAll(async () => {
-    etcd = await EtcdTestCluster.start()
+    etcd = await EtcdTestCluster.start({ isCalm: true })
     for (const argv of [['user', 'add', 'root:s3cret-root'], ['role', 'add', 'root'], ['user', 'grant-role', 'root', 'root'], ['auth', 'enable']]) {
       const done = etcd.ctl(argv)
       if (done.status !== 0) throw new Error(done.stderr)

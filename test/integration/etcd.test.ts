@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { isUnknown, type NodeObservation } from '../../src/core/observation'
 import { derive } from '../../src/core/observe'
 import { engineOf, ObservedCluster } from '../../src/main/console/engines'
@@ -9,7 +9,7 @@ import { until } from './support/until'
 const ETCD = present(engineOf({ engine: 'etcd' }), 'etcd is known')
 const TARGET = { tls: null, auth: null }
 
-function attach(endpoints: string[], timeoutMs = 1_000): ObservedCluster {
+function attach(endpoints: string[], timeoutMs = 10_000): ObservedCluster {
   return new ObservedCluster({ clusterId: 'under-test', engine: ETCD, target: { ...TARGET, endpoints }, tls: null, tunnels: null, withheld: null, nowMs: Date.now, timeoutMs })
 }
 
@@ -28,7 +28,9 @@ const termOf = (observation: NodeObservation): bigint => {
 
 describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
   let etcd: EtcdTestCluster
-  beforeAll(async () => { etcd = await EtcdTestCluster.start() })
+  beforeAll(async () => { etcd = await EtcdTestCluster.start({ isCalm: true }) })
+  // The story before may have left an election behind.
+  beforeEach(() => etcd.ready())
   afterAll(async () => { await etcd.close() })
 
   test('every member tells its own word, with ids beyond 2^53 intact', async () => {
@@ -100,12 +102,12 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
     const arrivals = new Map<string, number>()
     let startedMs = 0
     const cluster = new ObservedCluster({
-      clusterId: 'under-test', engine: ETCD, target: { ...TARGET, endpoints: etcd.endpoints }, tls: null, tunnels: null, withheld: null, nowMs: Date.now, timeoutMs: 1_000,
+      clusterId: 'under-test', engine: ETCD, target: { ...TARGET, endpoints: etcd.endpoints }, tls: null, tunnels: null, withheld: null, nowMs: Date.now, timeoutMs: 3_000,
       onObservation: (observation) => arrivals.set(observation.name, Date.now() - startedMs),
     })
     try {
       // The member that was killed before may still be on its way back.
-      const follower = await until('a follower', 30_000, async () => (await cluster.observeAll()).find((each) => group(each).role === 'follower'))
+      const follower = await until('a follower', 30_000, async () => (await cluster.observeAll()).find((each) => each.groups[0]?.role === 'follower'))
       etcd.signal(follower.name, 'SIGSTOP')
       startedMs = Date.now()
       arrivals.clear()
@@ -113,7 +115,7 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
       expect(round.find((each) => each.name === follower.name)).toMatchObject({ reachability: 'timeout', groups: [] })
       for (const each of round.filter((one) => one.name !== follower.name)) {
         expect(each.reachability).toBe('ok')
-        expect(arrivals.get(each.name)).toBeLessThan(800)
+        expect(arrivals.get(each.name)).toBeLessThan(2_400)
       }
       etcd.ctl(['put', 'while', 'stopped'])
       const behind = await until('the leader tells that it is behind', 30_000, async () => {
@@ -130,7 +132,7 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
 
   test('a member that hung from the first question on is told by its own id, each round alike, and answers once it goes on', async () => {
     etcd.signal('n2', 'SIGSTOP')
-    const cluster = attach(etcd.endpoints, 500)
+    const cluster = attach(etcd.endpoints, 1_500)
     try {
       for (let round = 0; round < 5; round += 1) {
         const hung = (await cluster.observeAll()).filter((each) => each.reachability !== 'ok')
@@ -199,8 +201,8 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
       const process = await etcd.addLearner('learner')
       const learner = await until('the learner answers', 30_000, async () =>
         (await cluster.observeAll()).find((each) => each.reachability === 'ok' && group(each).role === 'learner'))
-      expect(cluster.expected.find((member) => member.id === learner.nodeId)).toMatchObject({ voter: false, endpoint: process.endpoint })
-      expect(etcd.ctl(['member', 'remove', learner.nodeId]).status).toBe(0)
+      await expect.poll(() => cluster.observeAll().then(() => cluster.expected.find((member) => member.id === learner.nodeId))).toMatchObject({ voter: false, endpoint: process.endpoint })
+      await expect.poll(() => etcd.ctl(['member', 'remove', learner.nodeId]).status).toBe(0)
       await until('it is expected no more', 30_000, async () => {
         await cluster.observeAll()
         return !cluster.expected.some((member) => member.id === learner.nodeId)

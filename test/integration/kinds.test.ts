@@ -3,14 +3,12 @@ import { cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from 'vitest'
 import type { NewCluster, SandboxMemberChange } from '../../src/contract/sandbox'
-import { ok, present, utf8Encode } from '../../src/core/base'
+import { present, utf8Encode } from '../../src/core/base'
 import { SessionPositions, type ProtocolName } from '../../src/core/machine'
 import { hasConfigurationGroup, supported } from '../../src/core/protocols'
 import { untilEnded } from '../../src/main/cli/sandbox'
-import { childProcesses, type ForkAgent } from '../../src/main/console/hosts'
 import { atLevel, operate, operateOnce, query } from '../../src/runtime/client'
-import { built } from './support/built'
-import { clientOn, derivationOf, eventsOf, leaderOf, momentOf, startConsole, stateOf, untilState, value } from './support/console'
+import { CALM, clientOn, derivationOf, eventsOf, leaderOf, momentOf, startConsole, stateOf, untilState, value } from './support/console'
 import { temporaryFolder } from './support/folders'
 import { run } from './support/quorate'
 import { expectKept, progress, startWriters, written } from './support/soundness'
@@ -19,14 +17,9 @@ import { until } from './support/until'
 const PATIENCE_MS = 60_000
 const kinds = (...both: ProtocolName[]): ProtocolName[] => (process.env['KINDS'] === 'all' ? both : both.slice(0, 1))
 
-/** Members wait 1.5 s for each other: one that a busy machine has left out would spoil a story about who dies. */
-const forkAgent: ForkAgent = async (name) => {
-  const forked = value(await childProcesses({ agentEntry: built.agentEntry, log: console })(name))
-  return ok({ ...forked, post: (message) => forked.post(message.kind === 'start-node' && hasConfigurationGroup(message.protocol) ? { ...message, timing: { ...message.timing, electionTicks: 100 } } : message) })
-}
-
 async function stage(wanted: Partial<NewCluster>) {
-  const { client } = await startConsole(temporaryFolder(), { forkAgent })
+  // A member that a busy machine has left out would spoil a story about who dies.
+  const { client } = await startConsole(temporaryFolder(), hasConfigurationGroup(wanted.protocol ?? 'raft') ? CALM : {})
   const info = value(await client.call('sandbox.create', { name: 'Story', nodes: 3, ...wanted }))
   const clusterId = info.id
   const whole = () => untilState(client, clusterId, 'quorate')

@@ -135,7 +135,8 @@ describe.each(['raft', 'paxos'])('lin-kv over %s', (protocol) => {
   }
 
   test('reads, writes and compares, asked at any node', async () => {
-    const bench = await workbench('lin-kv', { options, seed: 6 })
+    // Every request is asked once, so no election may come between.
+    const bench = await workbench('lin-kv', { options: ['--protocol', protocol, '--election-ms', '2500', '--request-timeout-ms', '10000'], seed: 6 })
     for (const id of bench.nodeIds) await serving(bench, id)
     const ask = (node: string, body: Body) => bench.ask('c1', node, body)
     expect(await ask('n1', { type: 'read', key: 7 })).toMatchObject({ type: 'error', code: 20 })

@@ -7,10 +7,11 @@ import type { SandboxNode } from '../../src/contract/sandbox'
 import type { ProtocolName } from '../../src/core/machine'
 import { isUnknown } from '../../src/core/observation'
 import { encodeConfiguration } from '../../src/core/raft/configuration-codec'
+import { patiently } from '../../src/main/console/sandbox/controls'
 import { createClient, write } from '../../src/runtime/client'
 import type { ConsoleClient } from '../../src/wire/client'
 import { credentialsIn } from './support/agent-process'
-import { clientOn, createCluster, derivationOf, eventsOf, leaderOf, momentOf, startConsole, stateOf, untilState, value } from './support/console'
+import { clientOn, createCluster, derivationOf, eventsOf, leaderOf, momentOf, startCalmConsole, startConsole, stateOf, untilState, untilSucceeded, value } from './support/console'
 import { temporaryFolder } from './support/folders'
 import { expectKept, progress, startWriters } from './support/soundness'
 import { until } from './support/until'
@@ -43,7 +44,7 @@ const votersOf = async (console: ConsoleClient, clusterId: string): Promise<read
 
 describe.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a cluster of %s under load', (protocol) => {
   test('grows by a node that votes once it has caught up, and shrinks by one that led', async () => {
-    const { client } = await startConsole()
+    const { client } = await startCalmConsole()
     const { id } = await createCluster(client, 3, 'Story', protocol)
     const operations = await clientOn(client, id)
     const writers = await startWriters(operations)
@@ -51,7 +52,7 @@ describe.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a c
     const { nodeId: added } = value(await client.call('sandbox.member', { clusterId: id, change: { kind: 'add' } }))
     expect(added).toBe('n4')
     await until('n4 votes', 30_000, async () => (await votersOf(client, id)).includes('n4') && (await stateOf(client, id)).nodes.find(({ nodeId }) => nodeId === 'n4')?.member === 'voter')
-    expect((await derivationOf(client, id)).margin).toMatchObject({ voters: 4, needed: 3 })
+    await expect.poll(async () => (await derivationOf(client, id)).margin).toMatchObject({ voters: 4, needed: 3 })
     operations.cluster.setMembers((await stateOf(client, id)).nodes.map(({ nodeId, port }) => ({ nodeId, host: '127.0.0.1', port })))
     await progress(writers, 40)
     const leader = leaderOf(await untilState(client, id, 'quorate'))
@@ -59,6 +60,7 @@ describe.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a c
     expect(value(await client.call('sandbox.member', { clusterId: id, change: { kind: 'remove', nodeId: leader } }))).toEqual({ nodeId: leader })
     expect(existsSync(directory)).toBe(false)
     await progress(writers, 40)
+    await expect.poll(() => votersOf(client, id)).toHaveLength(3)
     const after = await untilState(client, id, 'quorate')
     expect(after.margin).toMatchObject({ voters: 3, needed: 2, canLose: 1 })
     expect(leaderOf(after)).not.toBe(leader)
@@ -66,12 +68,12 @@ describe.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a c
   })
 
   test('has a dead member replaced in one step, though only a bare quorum is left: nothing acknowledged is lost', async () => {
-    const { client } = await startConsole()
+    const { client } = await startCalmConsole()
     const { id } = await createCluster(client, 3, 'Story', protocol)
     const operations = await clientOn(client, id)
     const writers = await startWriters(operations)
     await progress(writers, 100)
-    const dead = leaderOf(await derivationOf(client, id))
+    const dead = leaderOf(await untilState(client, id, 'quorate'))
     const before = (await stateOf(client, id)).nodes
     const directory = (await stateOf(client, id)).nodes.find(({ nodeId }) => nodeId === dead)?.directory ?? ''
     value(await client.call('sandbox.node', { clusterId: id, nodeId: dead, action: 'kill' }))
@@ -88,6 +90,7 @@ describe.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a c
     })
     unwatch()
     operations.cluster.setMembers((await stateOf(client, id)).nodes.map(({ nodeId, port }) => ({ nodeId, host: '127.0.0.1', port })))
+    await expect.poll(() => votersOf(client, id)).toHaveLength(3)
     const after = await untilState(client, id, 'quorate')
     expect(after.margin).toMatchObject({ voters: 3, needed: 2, canLose: 1 })
     expect(await votersOf(client, id)).toEqual(['n1', 'n2', 'n3', 'n4'].filter((nodeId) => nodeId !== dead))
@@ -107,7 +110,7 @@ describe.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a c
   })
 
   test('hands its leadership to a member by name, and loses nothing', async () => {
-    const { client } = await startConsole()
+    const { client } = await startCalmConsole()
     const { id, leader: before } = await createCluster(client, 3, 'Story', protocol)
     const writers = await startWriters(await clientOn(client, id))
     await progress(writers, 40)
@@ -123,11 +126,12 @@ describe.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a c
 
   test('restarts with the members it has now, not those it was created with', async () => {
     const data = temporaryFolder()
-    const first = await startConsole(data)
+    const first = await startCalmConsole(data)
     const { id } = await createCluster(first.client, 3, 'Story', protocol)
     value(await first.client.call('sandbox.member', { clusterId: id, change: { kind: 'add' } }))
     await until('n4 votes', 30_000, async () => (await votersOf(first.client, id)).length === 4)
-    value(await first.client.call('sandbox.member', { clusterId: id, change: { kind: 'remove', nodeId: 'n1' } }))
+    // A member votes before the change that lets it is committed.
+    value(await patiently(() => first.client.call('sandbox.member', { clusterId: id, change: { kind: 'remove', nodeId: 'n1' } })))
     await until('three voters', 30_000, async () => (await votersOf(first.client, id)).length === 3)
     first.client.close()
     await first.service.stop()
@@ -140,7 +144,7 @@ describe.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a c
 
 test('reads by lease, forwarding, and a witness: one of the members with data may be lost, and writes go on', async () => {
   const data = temporaryFolder()
-  const { client } = await startConsole(data)
+  const { client } = await startCalmConsole(data)
   const options = { reads: 'lease', forwarding: true, snapshotAfterEntries: 200 } as const
   const { id } = value(await client.call('sandbox.create', { name: 'Story', nodes: 3, protocol: 'raft', options }))
   await untilState(client, id, 'quorate')
@@ -159,7 +163,7 @@ test('reads by lease, forwarding, and a witness: one of the members with data ma
   const leader = leaderOf(derivation)
   value(await client.call('sandbox.node', { clusterId: id, nodeId: leader, action: 'kill' }))
   await progress(writers, 100)
-  expect(leaderOf(await untilState(client, id, 'at-risk'))).not.toBe('n4')
+  expect(leaderOf(await untilSucceeded(client, id, leader))).not.toBe('n4')
   const { observations } = await momentOf(client, id)
   const snapshots = observations.filter(({ nodeId }) => nodeId !== leader && nodeId !== 'n4').map(({ groups }) => groups[0]?.log.firstAvailable)
   expect(snapshots.every((first) => first !== undefined && !isUnknown(first) && 'value' in first && first.value > 1n)).toBe(true)
@@ -174,7 +178,7 @@ test('reads by lease, forwarding, and a witness: one of the members with data ma
 })
 
 test.each(['raft', 'paxos'] as const)('a leader of %s that was paused with a lease answers no read from before the pause', async (protocol) => {
-  const { client } = await startConsole()
+  const { client } = await startCalmConsole()
   const { id } = value(await client.call('sandbox.create', { name: 'Story', nodes: 3, protocol, options: { reads: 'lease' } }))
   const operations = await clientOn(client, id)
   const paused = leaderOf(await untilState(client, id, 'quorate'))
@@ -205,12 +209,12 @@ test('a PBFT cluster of the console: a liar is a fault in force, seen by the oth
   expect(engine).toBe('PBFT')
   const quorate = await untilState(client, id, 'quorate')
   expect(quorate).toMatchObject({ margin: { agreeing: 4, voters: 4, canLose: 1 }, fence: { value: { kind: 'view' } } })
-  const primary = leaderOf(quorate)
   const writers = await startWriters(await clientOn(client, id))
   await progress(writers, 20)
   const loads: LoadState[] = []
   client.open('load.watch', { clusterId: id }, (state) => void loads.push(state))
   value(await client.call('load.start', { clusterId: id, settings: { ...LOAD_DEFAULTS, clients: 2, ratePerSecond: 20 } }))
+  const primary = leaderOf(await untilState(client, id, 'quorate'))
   value(await client.call('sandbox.lie', { clusterId: id, nodeId: primary, behaviour: 'equivocate' }))
   expect((await stateOf(client, id)).faults).toMatchObject([{ fault: { kind: 'lying', nodeId: primary, lie: 'equivocate' } }])
   const risky = await until('the others say so', 30_000, async () => {
@@ -228,7 +232,7 @@ test('a PBFT cluster of the console: a liar is a fault in force, seen by the oth
   expect((await stateOf(client, id)).faults).toEqual([])
   await progress(writers, 20)
   // What is proved of it stays until an operator says otherwise. Its last lies may contradict its first honest words.
-  expect(await derivationOf(client, id)).toMatchObject({ state: 'at-risk' })
+  await untilState(client, id, 'at-risk')
   expect((await stateOf(client, id)).proven).toEqual([primary])
   await until('it to be trusted again', 60_000, async () => {
     if ((await stateOf(client, id)).proven !== undefined) value(await client.call('sandbox.trust', { clusterId: id, nodeId: primary }))

@@ -6,10 +6,11 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { utf8Encode } from '../../src/core/base'
 import { createClient, write, type Client } from '../../src/runtime/client'
 import { built } from './support/built'
-import { AgentProcess, clientCredentials, clientCredentialsFile, nodeStart, type ProcessCluster } from './support/agent-process'
+import { AgentProcess, CALM_TIMING, clientCredentials, clientCredentialsFile, nodeStart, type ProcessCluster } from './support/agent-process'
 import { reignOf, testCluster, waitForLeader } from './support/cluster'
 import { mayMount, mountSmallDisk } from './support/disk'
 import { temporaryFolder } from './support/folders'
+import { expectSound } from './support/soundness'
 import { until } from './support/until'
 
 const TIMEOUT_MS = 30_000
@@ -46,6 +47,7 @@ describe('the life of a node', () => {
     const cluster = await testCluster(3)
     const client = clientOf(cluster)
     await put(client, { a: '1', b: '2' })
+    await expectSound(cluster, [])
     const agents = [...cluster.running.values()]
     for (const agent of agents) agent.send({ kind: 'stop' })
     expect(await Promise.all(agents.map(({ exited }) => exited))).toEqual(agents.map(() => ({ code: 0, signal: null })))
@@ -64,9 +66,9 @@ describe('the life of a node', () => {
   })
 
   test('ends by itself within 2 s when its control channel closes, running or not yet started', async () => {
-    const cluster = await testCluster(1)
-    const running = cluster.agent('n1')
+    // First, so that its start is not counted.
     const idle = alone(new AgentProcess(built.agentEntry))
+    const running = (await testCluster(1)).agent('n1')
     const begunMs = performance.now()
     running.closeControl()
     idle.closeControl()
@@ -90,7 +92,7 @@ describe('the life of a node', () => {
 
 describe('what a node observes', () => {
   test('its group, its links with measured round trips, its log and its disk', async () => {
-    const cluster = await testCluster(3)
+    const cluster = await testCluster(3, { timing: CALM_TIMING })
     await put(clientOf(cluster), { a: '1' })
     const { nodeId } = await waitForLeader(cluster)
     const observation = await until('measured links', 30_000, async () => {
@@ -111,7 +113,7 @@ describe('what a node observes', () => {
     const linkTo = async (peerId: string) => (await agent.observe()).links.find((link) => link.peerId === peerId)
     agent.send({ kind: 'link-rules', rules: [rule] })
     await until('a slow link', 30_000, async () => Number((await linkTo('n2'))?.rttMs) >= 290)
-    expect(Number((await linkTo('n3'))?.rttMs)).toBeLessThan(290)
+    await expect.poll(async () => Number((await linkTo('n3'))?.rttMs)).toBeLessThan(290)
     agent.send({ kind: 'link-rules', rules: [{ ...rule, cut: true, latencyMs: 0 }] })
     await until('a cut link', 30_000, async () => (await linkTo('n2'))?.connected === false)
     agent.send({ kind: 'link-rules', rules: [] })
@@ -175,7 +177,7 @@ describe('a disk that gives trouble', () => {
       await cluster.agent(nodeId).kill()
       const file = path.join(cluster.plan.directoryOf(nodeId), SEGMENT)
       const bytes = fs.readFileSync(file)
-      const end = (bytes.findLastIndex((byte) => byte !== 0) + 8) & ~7
+      const end = (bytes.subarray(0, 64 * 1024).findLastIndex((byte) => byte !== 0) + 8) & ~7
       fs.writeFileSync(file, Buffer.concat([bytes.subarray(0, end), randomFillSync(Buffer.alloc(200)), bytes.subarray(end + 200)]))
       await cluster.start(nodeId)
       await expectHolds(client, { [`round${round}`]: 'written' })
@@ -204,8 +206,7 @@ describe('a disk that gives trouble', () => {
     expect(full.failure()).toMatchObject({ code: 'no-space', message: expect.stringContaining('no space left') as string })
     await waitForLeader(cluster)
     await put(client, { after: 'the others go on' })
-    const { role } = reignOf(await cluster.agent('n1').observe())
-    expect(['leader', 'follower']).toContain(role)
+    await expect.poll(async () => reignOf(await cluster.agent('n1').observe()).role).toMatch(/^(leader|follower)$/)
   })
 })
 
@@ -214,10 +215,13 @@ describe('load', () => {
     const cluster = await testCluster(3)
     const load = alone(new AgentProcess(built.agentEntry))
     const settings = { ratePerSecond: 100, valueBytes: 64, readShare: 0.5, clients: 4 }
+    await waitForLeader(cluster)
+    const begunMs = performance.now()
     load.send({ kind: 'start-load', protocol: 'raft', members: cluster.plan.members, credentialsFile: clientCredentialsFile(cluster.plan), settings })
     const samples = () => load.messages.flatMap((message) => (message.kind === 'load-sample' ? [message.sample] : []))
-    const steady = await until('a steady sample', 30_000, () => samples().find(({ completed }) => completed >= 90))
-    expect(steady.completed).toBeLessThan(120)
+    const steady = await until('a steady sample', 30_000, () => samples().find(({ completed }) => completed >= 90 && completed < 120))
+    // A second after a stall makes up for it, but all together keep to the rate.
+    expect(samples().reduce((sum, { completed }) => sum + completed, 0) / ((performance.now() - begunMs) / 1000)).toBeLessThan(120)
     expect(steady.reads + steady.writes).toBe(steady.completed)
     expect(steady).toMatchObject({ errors: 0, unknownOutcomes: 0 })
     load.send({ kind: 'load-settings', settings: { ...settings, ratePerSecond: null, clients: 16 } })

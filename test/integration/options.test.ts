@@ -4,7 +4,7 @@ import { isUnderWay, type Operation } from '../../src/contract/operations'
 import type { ProtocolName } from '../../src/core/machine'
 import type { ClusterState } from '../../src/core/observe'
 import type { ConsoleClient } from '../../src/wire/client'
-import { clientOn, createCluster, derivationOf, eventsOf, leaderOf, momentOf, startConsole, stateOf, untilState, value } from './support/console'
+import { clientOn, createCluster, derivationOf, eventsOf, leaderOf, momentOf, startCalmConsole, startConsole, stateOf, untilLevel, untilState, value } from './support/console'
 import { temporaryFolder } from './support/folders'
 import { expectKept, progress, startWriters } from './support/soundness'
 import { until } from './support/until'
@@ -17,7 +17,7 @@ const entriesOf = async (console: ConsoleClient, clusterId: string) => (await st
 
 test.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a cluster of %s under load takes snapshots more often, without a stop and without a loss, and over restarts of the console', async (protocol) => {
   const directory = temporaryFolder()
-  const { client, service } = await startConsole(directory)
+  const { client, service } = await startCalmConsole(directory)
   const { id, leader: before } = await createCluster(client, 3, 'Story', protocol)
   const writers = await startWriters(await clientOn(client, id))
   await progress(writers, 40)
@@ -60,7 +60,7 @@ test.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a clust
 })
 
 test('whom a cluster prefers leads once all members know it, after failures too; one that comes back takes nothing over by itself', async () => {
-  const { client } = await startConsole()
+  const { client } = await startCalmConsole()
   const { id, leader: before } = await createCluster(client, 3, 'Story')
   const writers = await startWriters(await clientOn(client, id))
   const [first = '', second = ''] = ['n1', 'n2', 'n3'].filter((nodeId) => nodeId !== before)
@@ -74,10 +74,7 @@ test('whom a cluster prefers leads once all members know it, after failures too;
   /** Only members that are level can be chosen by preference: one that is too far behind neither wins an election nor is handed the lead. */
   const pause = async () => {
     await Promise.all(writers.map((writer) => writer.stop()))
-    await until('all that run to be level', 30_000, async () => {
-      const hashes = (await momentOf(client, id)).observations.flatMap(({ reachability, extras }) => (reachability === 'ok' ? [extras['appliedHash']] : []))
-      return hashes.length > 1 && new Set(hashes).size === 1
-    })
+    await untilLevel(client, id, 3)
   }
   const resume = () => Promise.all(writers.map((writer) => writer.start()))
   await leads(first)

@@ -8,7 +8,7 @@ import { utf8Encode } from '../../src/core/base'
 import { createClient, write } from '../../src/runtime/client'
 import { commandSigner, ownCommand } from '../../src/runtime/signer'
 import { clientCredentials } from './support/agent-process'
-import { reignOf, testCluster } from './support/cluster'
+import { reignOf, testCluster, waitForLeader } from './support/cluster'
 import { clientOf, expectSound, progress, writersOn } from './support/soundness'
 import { until } from './support/until'
 
@@ -24,24 +24,27 @@ test('tentative execution: the primary killed with -9 under load, again and agai
     await Promise.all([back, progress(writers, 5)])
   }
   await progress(writers, 20)
-  const confirmed = (await cluster.observeAll()).map(({ extras }) => Number(extras['tentativeConfirmed'] ?? 0))
-  expect(confirmed.filter((count) => count > 0).length).toBeGreaterThanOrEqual(3)
+  const confirmed = async () => (await cluster.observeAll()).map(({ extras }) => Number(extras['tentativeConfirmed'] ?? 0))
+  await expect.poll(async () => (await confirmed()).filter((count) => count > 0).length).toBeGreaterThanOrEqual(3)
   await expectSound(cluster, writers)
 })
 
 describe('a liar among four', () => {
-  const lies: readonly (readonly [Behaviour, string])[] = [['equivocate', 'n1'], ['forge', 'n1'], ['silent', 'n1'], ['equivocate', 'n3'], ['forge', 'n3']]
-  test.each(lies)('that does %s as %s: everything is acknowledged and agreed on, and its answers are outvoted', async (behaviour, liar) => {
+  const lies: readonly (readonly [Behaviour, string])[] = [['equivocate', 'primary'], ['forge', 'primary'], ['silent', 'primary'], ['equivocate', 'backup'], ['forge', 'backup']]
+  test.each(lies)('that does %s as %s: everything is acknowledged and agreed on, and its answers are outvoted', async (behaviour, role) => {
     const cluster = await testCluster(4, { protocol: 'pbft' })
     const { client, writers } = await writersOn(cluster)
     await progress(writers, 20)
+    // A busy machine may have changed the view by now.
+    const { nodeId: primary } = await waitForLeader(cluster)
+    const liar = role === 'primary' ? primary : primary === 'n3' ? 'n1' : 'n3'
     cluster.agent(liar).send({ kind: 'behave', behaviour })
     await progress(writers, 60, 60_000)
     if (behaviour !== 'silent') {
       await until('a wrong answer that did not count', 30_000, () => (client.cluster.outvoted().get(liar) ?? 0) > 0)
       expect([...client.cluster.outvoted().keys()]).toEqual([liar])
     }
-    if (behaviour === 'equivocate' && liar === 'n1') {
+    if (behaviour === 'equivocate' && role === 'primary') {
       // The honest ones compare what they were told, and say so; nobody else is accused by an honest one.
       const accusing = await until('an alarm of an honest replica', 30_000, async () => {
         const alarms = (await cluster.observeAll([liar])).flatMap((each) => each.alarms)

@@ -1,8 +1,8 @@
 /** Clusters whose majority is lost for good go on with the members that are left: real processes, through the console. */
 import { expect, test } from 'vitest'
 import type { ConsoleClient } from '../../src/wire/client'
-import { clientOn, createCluster, derivationOf, eventsOf, leaderOf, momentOf, startConsole, stateOf, untilState, value } from './support/console'
-import { progress, startWriters, total, written } from './support/soundness'
+import { clientOn, createCluster, derivationOf, eventsOf, leaderOf, startCalmConsole, startConsole, stateOf, untilLevel, untilState, value } from './support/console'
+import { progress, startWriters, written } from './support/soundness'
 import { until } from './support/until'
 
 const act = async (client: ConsoleClient, clusterId: string, nodeId: string, action: 'kill' | 'start') => value(await client.call('sandbox.node', { clusterId, nodeId, action }))
@@ -16,11 +16,7 @@ test.each(['raft', 'paxos'] as const)('a majority of %s that is lost is given up
   expect(await client.call('sandbox.recover', { clusterId: id, name: 'Story' })).toMatchObject({ ok: false, error: { code: 'still-quorate' } })
   await Promise.all(writers.map((writer) => writer.stop()))
   // Everybody has everything: what the survivor goes on with is then all there ever was.
-  await until('equal states, of all that was written', 30_000, async () => {
-    const { observations } = await momentOf(client, id)
-    const applied = observations.map(({ extras }) => Number(extras['entriesApplied']))
-    return new Set(observations.map(({ extras }) => extras['appliedHash'])).size === 1 && Math.min(...applied) >= total(writers)
-  })
+  await untilLevel(client, id, 3)
   for (const nodeId of ['n1', 'n2']) value(await client.call('sandbox.node', { clusterId: id, nodeId, action: 'kill' }))
   await untilState(client, id, 'no-quorum')
   expect(await client.call('sandbox.recover', { clusterId: id, name: 'story' })).toMatchObject({ ok: false, error: { code: 'name-mismatch' } })
@@ -56,10 +52,7 @@ test.each(['raft', 'paxos'] as const)('%s: whoever was to go on is killed meanwh
   const first = await recovering
   await act(client, id, restarted, 'start')
   // It may have been quick enough.
-  if (!first.ok) {
-    await untilState(client, id, 'no-quorum')
-    value(await client.call('sandbox.recover', { clusterId: id, name: 'Story' }))
-  }
+  if (!first.ok) value(await client.call('sandbox.recover', { clusterId: id, name: 'Story' }))
   await until('two voters that agree', 30_000, async () => (await derivationOf(client, id)).margin.agreeing === 2)
   for (const nodeId of ['n4', 'n5']) await act(client, id, nodeId, 'kill')
   for (const nodeId of ['n4', 'n5']) await act(client, id, nodeId, 'start')
@@ -68,16 +61,13 @@ test.each(['raft', 'paxos'] as const)('%s: whoever was to go on is killed meanwh
 })
 
 test.each(['raft', 'paxos'] as const)('%s: what only a learner holds of those who are lost is kept', async (protocol) => {
-  const { client } = await startConsole()
+  const { client } = await startCalmConsole()
   const { id, leader } = await createCluster(client, 3, 'Story', protocol)
   const [behind = '', other = ''] = ['n1', 'n2', 'n3'].filter((each) => each !== leader)
   value(await client.call('sandbox.member', { clusterId: id, change: { kind: 'add', member: 'learner' } }))
   await act(client, id, behind, 'kill')
   const writer = await written(await clientOn(client, id), 60)
-  await until('the learner to have it all', 30_000, async () => {
-    const applied = new Map((await momentOf(client, id)).observations.map(({ nodeId, extras }) => [nodeId, Number(extras['entriesApplied'])]))
-    return applied.get('n4') === applied.get(leader) && (applied.get('n4') ?? 0) >= total([writer])
-  })
+  await untilLevel(client, id, 3)
   for (const nodeId of [leader, other]) await act(client, id, nodeId, 'kill')
   await act(client, id, behind, 'start')
   await untilState(client, id, 'no-quorum')

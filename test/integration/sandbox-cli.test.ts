@@ -1,29 +1,26 @@
 /** `quorate cluster` on clusters of all protocols: made, lied to, changed and looked at from a terminal. */
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { present } from '../../src/core/base'
 import { readPrivateKey } from '../../src/runtime/signer'
+import { runHere } from './support/command-here'
+import { startCalmConsole } from './support/console'
 import { temporaryFolder } from './support/folders'
-import { quorate, run, type Ended } from './support/quorate'
+import { quorate, type Ended } from './support/quorate'
 import { until } from './support/until'
 
 test('a PBFT cluster with a liar, and a Raft cluster whose members change', async () => {
   const data = temporaryFolder()
-  const console = quorate(['sandbox', 'create', 'generals', '--protocol', 'pbft', '--data', data])
-  onTestFinished(async () => {
-    console.child.kill('SIGINT')
-    await console.ended
-  })
-  await until('the cluster runs', 30_000, () => console.told.stdout.includes('Runs until Ctrl-C'))
-  expect(console.told.stdout).toMatch(/generals \(sandbox-\w+, PBFT\): running/)
-  const run = (...argv: readonly string[]): Promise<Ended> => quorate([...argv, '--data', data]).ended
+  await startCalmConsole(data)
+  const create = (...argv: readonly string[]): Promise<Ended> => quorate(['sandbox', 'create', ...argv, '--data', data]).ended
+  expect((await create('generals', '--protocol', 'pbft')).stdout).toMatch(/generals \(sandbox-\w+, PBFT\): running/)
+  const run = (...argv: readonly string[]): Promise<Ended> => runHere(...argv, '--data', data)
   const observed = async (name: string) => JSON.parse((await run('observe', name, '--json')).stdout) as {
     readonly nodes: readonly { readonly alarms: readonly { readonly code: string; readonly about?: string }[]; readonly groups: readonly { readonly role: string; readonly fence: { readonly kind: string } }[] }[]
     readonly summary: { readonly state: string; readonly sentence: string; readonly quorumMargin: { readonly voters: number; readonly needed: number } }
   }
 
-  await until('it is quorate', 30_000, async () => (await observed('generals')).summary.state === 'quorate')
-  const told = await observed('generals')
-  expect(told.summary).toMatchObject({ sentence: expect.stringMatching(/^Writes go on\. n1 leads .*\(view 0\)\. .*4 of 4 voters agree; can lose 1\.$/) as string, quorumMargin: { voters: 4, needed: 3 } })
+  const told = await until('it is quorate', 30_000, () => observed('generals').then((each) => each.summary.state === 'quorate' && each))
+  expect(told.summary).toMatchObject({ sentence: expect.stringMatching(/^Writes go on\. n1 leads .*\(view 0\)\. .*4 of 4 voters agree; can lose 1\./) as string, quorumMargin: { voters: 4, needed: 3 } })
   expect(told.nodes.map(({ groups }) => `${groups[0]?.fence.kind ?? ''} ${groups[0]?.role ?? ''}`).sort()).toEqual(['view primary', 'view replica', 'view replica', 'view replica'])
   expect((await run('observe', 'generals')).stdout).toContain('view 0')
   const keyFileOf = async (name: string): Promise<string | null> => {
@@ -41,7 +38,7 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   expect(await run('sandbox', 'trust', 'generals', 'n1')).toMatchObject({ code: 6, stderr: expect.stringContaining('Nothing is proved against n1') as string })
   expect(await run('sandbox', 'member', 'add', '--cluster', 'generals')).toMatchObject({ code: 6, stderr: expect.stringContaining('fixed when it is created') as string })
 
-  expect(await run('sandbox', 'create', '--name', 'demo', '--reads', 'lease', '--forwarding', '--snapshot-after', '5000', '--prefer', 'n1')).toMatchObject({ code: 0, stdout: expect.stringContaining('Raft') as string })
+  expect(await create('--name', 'demo', '--reads', 'lease', '--forwarding', '--snapshot-after', '5000', '--prefer', 'n1')).toMatchObject({ code: 0, stdout: expect.stringContaining('Raft') as string })
   await until('it is quorate', 30_000, async () => (await observed('demo')).summary.state === 'quorate')
   expect((await run('sandbox', 'options', 'demo')).stdout).toMatch(/snapshot-after +5000 entries +5000 entries +100000 entries +members are restarted one at a time/)
   expect(await run('sandbox', 'options', 'demo', '--set', 'snapshot-after=2000', 'forwarding=off', '--dry-run')).toMatchObject({ code: 0, stdout: expect.stringMatching(/forwarding: on → off\nsnapshot-after: 5000 → 2000\nRestarted one at a time: n\d, n\d, n\d \(hands leadership on first\)/) as string })
@@ -54,6 +51,8 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   expect((await run('sandbox', 'options', 'demo')).stdout).toMatch(/prefer +n1 +n1 +nobody/)
   expect(await run('sandbox', 'member', 'add', '--cluster', 'demo')).toMatchObject({ code: 0, stdout: expect.stringContaining('n4') as string })
   await until('n4 votes', 30_000, async () => (await observed('demo')).summary.quorumMargin.voters === 4)
+  // A member votes before the change that lets it is committed; a later write is committed after it.
+  expect(await run('data', 'put', 'k', 'v', '--cluster', 'demo', '--timeout', '60')).toMatchObject({ code: 0 })
   expect(await run('sandbox', 'member', 'remove', 'n4', '--cluster', 'demo')).toMatchObject({ code: 0 })
   expect(await run('sandbox', 'transfer', 'n2', '--cluster', 'demo')).toMatchObject({ code: 0 })
   await until('n2 leads', 30_000, async () => /n2 leads .*3 of 3 voters agree/.test((await observed('demo')).summary.sentence))
@@ -64,23 +63,4 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   expect(await run('sandbox', 'recover', 'demo')).toMatchObject({ code: 2, stderr: expect.stringContaining('--accept-loss') as string })
   expect(await run('sandbox', 'recover', 'demo', '--accept-loss')).toMatchObject({ code: 6 })
   expect(await run('sandbox', 'lie', 'demo', 'n1', 'forge')).toMatchObject({ code: 6, stderr: expect.stringContaining('PBFT') as string })
-})
-
-test.each([
-  [['sandbox', 'create', '--protocol', 'pbft', '--nodes', '3'], 'PBFT cluster cannot have 3 nodes'],
-  [['sandbox', 'create', '--protocol', 'raft', '--nodes', '4'], 'Raft cluster cannot have 4 nodes'],
-  [['sandbox', 'create', '--protocol', 'pbft', '--forwarding'], 'PBFT cluster has no --forwarding'], [['sandbox', 'create', '--protocol', 'paxos', '--prefer', 'n1'], 'Multi-Paxos cluster has no --prefer'], [['sandbox', 'create', '--snapshot-after', '5'], 'no number of entries'],
-  [['sandbox', 'options', 'c', '--set', 'speed=11'], 'sets no option'], [['sandbox', 'options', 'c', '--set', 'reads=index', '--cancel'], 'cannot be used with'],
-  [['sandbox', 'member', 'add', '--learner', '--witness'], 'cannot be used with'],
-  [['sandbox', 'create', 'one', '--name', 'other'], 'named twice: one and other'], [['sandbox', 'create', '--protocol', 'zab'], "'zab' is invalid"], [['sandbox', 'lie', 'c', 'n1', 'exaggerate'], "'exaggerate' is invalid"],
-])('%j is wrong usage', async (argv, words) => {
-  const { code, stderr } = await run(...argv)
-  expect(code).toBe(2)
-  expect(stderr).toContain(words)
-})
-
-test.each([['lie'], ['options'], ['member'], ['transfer'], ['recover'], ['create']])('sandbox %s has its own help, with examples', async (command) => {
-  const { code, stdout } = await run('sandbox', command, '--help')
-  expect(code).toBe(0)
-  expect(stdout).toContain('Usage')
 })

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { LOAD_DEFAULTS, type LoadState } from '../../src/contract/load'
-import { createCluster, derivationOf, isAlive, leaderOf, startConsole, stateOf, untilState, value } from './support/console'
+import { CALM, createCluster, derivationOf, isAlive, leaderOf, startConsole, stateOf, untilState, untilSucceeded, value } from './support/console'
 import { temporaryFolder } from './support/folders'
 import { until } from './support/until'
 
@@ -10,7 +10,7 @@ const termOf = (derivation: Awaited<ReturnType<typeof derivationOf>>): bigint =>
 
 describe('a local cluster', () => {
   it('is created by the first start on a fresh folder, elects a leader, and survives a kill of it', async () => {
-    const { client } = await startConsole(temporaryFolder(), { firstCluster: true })
+    const { client } = await startConsole(temporaryFolder(), { ...CALM, firstCluster: true })
     const [cluster] = await until('the first cluster', 30_000, async () => {
       const list = value(await client.call('clusters.list', {}))
       return list.length === 1 ? list : undefined
@@ -19,7 +19,7 @@ describe('a local cluster', () => {
     const before = await untilState(client, clusterId, 'quorate')
     const leader = leaderOf(before)
     value(await client.call('sandbox.node', { clusterId, nodeId: leader, action: 'kill' }))
-    const after = await untilState(client, clusterId, 'at-risk')
+    const after = await untilSucceeded(client, clusterId, leader)
     expect(leaderOf(after)).not.toBe(leader)
     expect(termOf(after)).toBeGreaterThan(termOf(before))
     const state = await stateOf(client, clusterId)
@@ -37,8 +37,8 @@ describe('a local cluster', () => {
     const last = (): LoadState | undefined => heard.at(-1)
     client.open('load.watch', { clusterId }, (state) => void heard.push(state))
     value(await client.call('load.start', { clusterId, settings: { ...LOAD_DEFAULTS, ratePerSecond: 100 } }))
-    const state = await until('results of the load', 30_000, () => ((last()?.totals.completed ?? 0) > 100 ? last() : undefined))
-    expect(state.samples.at(-1)?.p50Ms).toBeGreaterThan(0)
+    await until('results of the load', 30_000, () => ((last()?.totals.completed ?? 0) > 100 ? last() : undefined))
+    await expect.poll(() => last()?.samples.at(-1)?.p50Ms).toBeGreaterThan(0)
     value(await client.call('load.adjust', { clusterId, settings: { ...LOAD_DEFAULTS, ratePerSecond: 10 } }))
     value(await client.call('load.stop', { clusterId }))
     await until('the load to end', 30_000, () => last()?.running === false)
@@ -94,9 +94,9 @@ describe('a local cluster', () => {
     const victim = (await stateOf(client, clusterId)).nodes[0]
     process.kill(victim?.pid ?? 0, 'SIGKILL')
     await untilState(client, clusterId, 'at-risk')
-    const dead = (await stateOf(client, clusterId)).nodes[0]
-    expect(dead).toMatchObject({ state: 'killed', pid: null })
-    expect(dead?.reason).toContain('from outside')
+    const dead = await until('its end to be seen', 30_000, async () => (await stateOf(client, clusterId)).nodes.find(({ pid }) => pid === null))
+    expect(dead).toMatchObject({ nodeId: 'n1', state: 'killed' })
+    expect(dead.reason).toContain('from outside')
     expect(existsSync(victim?.directory ?? '')).toBe(true)
   })
 })

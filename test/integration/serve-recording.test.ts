@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import type { AlertState } from '../../src/contract/health'
 import { LOAD_DEFAULTS } from '../../src/contract/load'
 import type { Badge } from '../../src/main/console/service'
-import { createCluster, eventsOf, startConsole, untilState, value } from './support/console'
+import { createCluster, eventsOf, startCalmConsole, startConsole, untilState, value } from './support/console'
 import { temporaryFolder } from './support/folders'
 import { until } from './support/until'
 
@@ -20,7 +20,7 @@ describe('what the console records', () => {
     value(await client.call('sandbox.node', { clusterId, nodeId: leader, action: 'kill' }))
     const fired = await until('an alert about the dead node', 30_000, () => alerts.find((each) => each.code === 'node-failed' && each.phase === 'firing' && each.clusterId === clusterId && each.nodeId === leader))
     await expect.poll(() => first.notified.some((each) => each.clusterId === clusterId && each.title === 'Observed')).toBe(true)
-    expect(badges.at(-1)).toMatchObject({ worst: 'at-risk' })
+    await expect.poll(() => badges.at(-1)).toMatchObject({ worst: 'at-risk' })
     expect(badges.at(-1)?.firing).toBeGreaterThan(0)
     const kinds = (await eventsOf(client)).map((event) => event.kind)
     for (const kind of ['console-started', 'operation-cluster-created', 'operation-cluster-started', 'fault-injected', 'node-down', 'leader-elected', 'alert-fired']) expect(kinds).toContain(kind)
@@ -56,7 +56,7 @@ describe('what the console records', () => {
   })
 
   it('raises no alert for a cluster that was stopped on purpose', async () => {
-    const { client, notified } = await startConsole()
+    const { client, notified } = await startCalmConsole()
     const { id: clusterId } = await createCluster(client, 3)
     value(await client.call('sandbox.stop', { clusterId }))
     const { paused } = value(await client.call('clusters.list', {}))[0] ?? { paused: false }

@@ -3,6 +3,7 @@ import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, 
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { utf8Decode, utf8Encode } from '../../../src/core/base'
+import { patiently } from '../../../src/main/console/sandbox/controls'
 import { write } from '../../../src/runtime/client'
 import { built } from '../support/built'
 import { clientOf, clientOn, eventsOf, leaderOf, momentOf, startConsole, stateOf, untilState, value } from '../support/console'
@@ -72,7 +73,7 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
     await until('its member no longer to count as running', 30_000, async () => (await stateOf(client, clusterId)).nodes[1]?.state === 'unknown')
     hosts.act('start', 'host2')
     await untilState(client, clusterId, 'quorate', 40_000)
-    expect(JSON.stringify(await eventsOf(client, { clusterId, nodeIds: ['n2'] }))).toContain('host2')
+    await expect.poll(async () => JSON.stringify(await eventsOf(client, { clusterId, nodeIds: ['n2'] }))).toContain('host2')
 
     serve.process.kill('SIGKILL')
     await serve.exit
@@ -83,7 +84,7 @@ describe.skipIf(!mayHaveHosts())('three hosts behind two jump hosts', () => {
     const fromMs = Date.now()
     const { client: later } = await startConsole(data)
     await untilState(later, clusterId, 'quorate')
-    expect(JSON.stringify(await eventsOf(later, { clusterId, fromMs, nodeIds: ['n3'] }))).toContain('host3 was restarted.')
+    await expect.poll(async () => JSON.stringify(await eventsOf(later, { clusterId, fromMs, nodeIds: ['n3'] }))).toContain('host3 was restarted.')
     value(await later.call('sandbox.delete', { clusterId, name: 'west' }))
   })
 })
@@ -154,13 +155,14 @@ it.skipIf(!mayHaveHosts())('two consoles have one cluster: each sees what the ot
   const namesAt = async ({ client }: typeof one) => (await stateOf(client, clusterId)).nodes.map(({ nodeId }) => nodeId).join()
   await until('both to know the new member', 30_000, async () => (await namesAt(one)) === 'n1,n2,n4' && (await namesAt(other)) === 'n1,n2,n4')
   await untilState(other.client, clusterId, 'quorate')
+  await until('the first to be done', 30_000, async () => (await stateOf(one.client, clusterId)).operation?.phase === 'done')
   // A member that the other restarts is not taken for lost.
   value(await other.client.call('sandbox.node', { clusterId, nodeId: 'n1', action: 'restart' }))
   await until('n1 to run for both', 30_000, async () => (await Promise.all([one, other].map(({ client }) => stateOf(client, clusterId)))).every(({ nodes }) => nodes[0]?.state === 'running'))
   await untilState(one.client, clusterId, 'quorate')
   // What a console missed while it did not run, it takes over before it does anything.
   await other.service.stop()
-  value(await one.client.call('sandbox.member', { clusterId, change: { kind: 'remove', nodeId: 'n1' } }))
+  value(await patiently(() => one.client.call('sandbox.member', { clusterId, change: { kind: 'remove', nodeId: 'n1' } })))
   const later = await startConsole(other.service.dataDirectory)
   await until('the next console to know', 30_000, async () => (await namesAt(later)) === 'n2,n4')
   await until('it to run there', 30_000, async () => (await stateOf(later.client, clusterId)).phase === 'running')
@@ -182,7 +184,7 @@ describe.skipIf(!mayHaveHosts())('without any console', () => {
     }
     const port = String(hosts.port + 1)
     await quorate('cluster', 'create', 'west', '--hosts', HOSTS.join(','), '--port', port, '--ssh-config', hosts.config)
-    expect(await quorate('observe', 'west')).toContain('3 of 3 voters agree')
+    await expect.poll(() => quorate('observe', 'west'), { timeout: 90_000 }).toContain('3 of 3 voters agree')
     await quorate('data', 'put', 'greeting', 'hello', '--timeout', '60')
     expect(JSON.parse(await quorate('cluster', 'stop', 'west', '--json'))).toMatchObject({ version: 1, clusters: [{ name: 'west', phase: 'stopped' }] })
     // The configuration has moved, and the new one knows no key of any host.

@@ -1,7 +1,7 @@
 /** What the console knows of a host that a cluster runs on, without a program of ours that watches there. */
 import { expect, it } from 'vitest'
 import { HOSTS_HISTORY, type UsedHost } from '../../../src/contract/hosts'
-import { startConsole, untilState, value } from '../support/console'
+import { derivationOf, startConsole, untilState, value } from '../support/console'
 import { mayHaveHosts, startHosts } from '../support/ssh-hosts'
 import { until } from '../support/until'
 
@@ -24,10 +24,7 @@ it.skipIf(!mayHaveHosts())('figures of a host come into history and alerts, and 
   expect(series.map(({ key }) => key.metric).sort()).toEqual(['host-cpu-share', 'host-disk-share'])
 
   value(await client.call('system.setSettings', { zones: { host1: 'rack b' } }))
-  await untilState(client, clusterId, 'quorate')
-  const { derivation } = value(await client.call('clusters.view', { clusterId }))
-  expect(derivation.topology.nodes.map(({ domain }) => domain)).toEqual(Array(3).fill('rack b'))
-  expect(derivation.margin).toMatchObject({ canLose: 1, critical: ['host1'] })
+  await expect.poll(() => derivationOf(client, clusterId)).toMatchObject({ state: 'quorate', topology: { nodes: Array(3).fill({ domain: 'rack b' }) }, margin: { canLose: 1, critical: ['host1'] } })
   value(await client.call('sandbox.delete', { clusterId, name: 'west' }))
   await until('the host to be forgotten', TIMEOUT_MS, async () => used.length === 0)
 })

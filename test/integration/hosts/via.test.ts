@@ -39,7 +39,7 @@ describe.skipIf(!mayHaveHosts() || !etcdInstalled())('an etcd behind two jump ho
   let etcd: EtcdTestCluster
   beforeAll(async () => {
     files = makeCertificates(scratch)
-    etcd = await EtcdTestCluster.start({ tls: files, clientCertificates: true, advertisedHost: NAMES[0] })
+    etcd = await EtcdTestCluster.start({ isCalm: true, tls: files, clientCertificates: true, advertisedHost: NAMES[0] })
   })
   afterAll(async () => {
     await etcd.close()
@@ -51,9 +51,8 @@ describe.skipIf(!mayHaveHosts() || !etcdInstalled())('an etcd behind two jump ho
     const hosts = hostsBefore()
     const sockets = placeForSockets()
     const observe = (name: string, ...options: string[]) =>
-      run('observe', `etcds://${endpoint(name)}`, '--via', 'host1', '--ssh-config', hosts.config, '--ca', files.ca, '--cert', files.clientCertificate, '--key', files.clientKey, '--json', ...options)
-    // One look gives each member 1.5 s for tunnel, TLS and answer, which a busy machine may miss.
-    const seen = await until('all members to answer in time', 90_000, () => observe(NAMES[0]).then((ended) => ended.code === 0 && ended))
+      run('observe', `etcds://${endpoint(name)}`, '--via', 'host1', '--ssh-config', hosts.config, '--ca', files.ca, '--cert', files.clientCertificate, '--key', files.clientKey, '--json', '--timeout', '30000', ...options)
+    const seen = await until('all members to be well', 90_000, () => observe(NAMES[0]).then((ended) => ended.code === 0 && ended))
     expect(seen).toMatchObject({ code: 0, stderr: '' })
     const { nodes } = JSON.parse(seen.stdout) as { nodes: { path: string; reachability: string; endpoint: string; groups: { peers: { flow: string }[] }[] }[] }
     expect(nodes.map((node) => [node.path, node.reachability, node.endpoint.split(':')[0]])).toEqual(Array(3).fill(['ssh', 'ok', NAMES[0]]))
@@ -93,11 +92,10 @@ describe.skipIf(!mayHaveHosts() || !etcdInstalled())('an etcd behind two jump ho
     expect(sockets()).toHaveLength(4)
 
     hosts.act('stop', 'jump2')
-    const away = await until('every member to be out of reach', TIMEOUT_MS, async () => {
+    await until('every member to be out of reach, for the jump host', TIMEOUT_MS, async () => {
       const { observations } = await momentOf(client, id)
-      return observations.every((each) => each.reachability === 'tunnel-down') && observations
+      return observations.every((each) => each.reachability === 'tunnel-down') && observations[0]?.reason?.includes('jump2')
     })
-    expect(away[0]?.reason).toContain('jump2')
     hosts.act('start', 'jump2')
     await untilState(client, id, 'quorate', TIMEOUT_MS)
 

@@ -6,6 +6,7 @@ import path from 'node:path'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
 import type { ProtocolName } from '../../../src/core/machine'
 import { buildStranger } from '../support/agent-bundle'
+import { CALM_TIMING } from '../support/agent-process'
 import { reignOf, testCluster, waitForLeader } from '../support/cluster'
 import { temporaryFolder } from '../support/folders'
 import { freePorts } from '../support/ports'
@@ -17,8 +18,10 @@ const RATE = 60
 /** With strangers at the cluster and, in between, at a port of no cluster. */
 const ROUNDS = 4
 const NOBODY = 65_534
-/** An election after 1.5 s of silence: a busy machine deposes nobody, and a word that is believed does at once. */
-const TIMING = { tickMs: 15, electionTicks: 100, heartbeatTicks: 3 }
+/** Of the writes that there are with the strangers elsewhere. */
+const SHARE_MIN = 0.8
+/** One stall can cost a fifth of a short measurement, so that one goes on for up to this long. Every round counts. */
+const DOUBT_SECONDS = 60
 
 let stranger = ''
 beforeAll(async () => { stranger = await buildStranger() })
@@ -46,7 +49,7 @@ function launch(argv: readonly string[], { node, as }: ReturnType<typeof foreign
 const LISTENER = 'for (const port of process.argv.slice(1)) net.createServer((socket) => socket.on("error", () => {}).resume()).listen(port, "127.0.0.1"); process.stdin.resume().on("end", () => process.exit())'
 
 test.each<[ProtocolName, number]>([['raft', 3], ['paxos', 3], ['pbft', 4]])('%s: strangers are told nothing, change nothing, and cost little', async (protocol, size) => {
-  const cluster = await testCluster(size, { protocol, timing: TIMING })
+  const cluster = await testCluster(size, { protocol, timing: CALM_TIMING })
   const { writers } = await writersOn(cluster)
   await progress(writers, 100)
   const before = await waitForLeader(cluster)
@@ -72,7 +75,9 @@ test.each<[ProtocolName, number]>([['raft', 3], ['paxos', 3], ['pbft', 4]])('%s:
   /** How many reigns ended in whose turn: a stalled machine ends one too, wherever the strangers are. */
   const ended = { cluster: 0, elsewhere: 0 }
   let reign = before.term
-  for (let round = 0; round < 2 * ROUNDS; round += 1) {
+  const endMs = performance.now() + DOUBT_SECONDS * 1000
+  const isInDoubt = (): boolean => writes.cluster < writes.elsewhere * SHARE_MIN && performance.now() < endMs
+  for (let round = 0; round === 0 || round % (2 * ROUNDS) !== 0 || isInDoubt(); round += 1) {
     // Neither is always the later one, which meets the larger state.
     const where = round % 4 === 0 || round % 4 === 3 ? 'elsewhere' : 'cluster'
     writes[where] += await during(where === 'elsewhere' ? elsewhere : cluster.plan.members.map(({ port }) => port))
@@ -81,10 +86,10 @@ test.each<[ProtocolName, number]>([['raft', 3], ['paxos', 3], ['pbft', 4]])('%s:
     reign = term
   }
   console.log(`${protocol}: with strangers at the cluster ${writes.cluster} writes and ${ended.cluster} reigns ended, with strangers elsewhere ${writes.elsewhere} and ${ended.elsewhere}`)
-  expect(writes.cluster).toBeGreaterThanOrEqual(writes.elsewhere * 0.8)
+  expect(writes.cluster).toBeGreaterThanOrEqual(writes.elsewhere * SHARE_MIN)
   expect(cluster.running.size).toBe(size)
   const after = await cluster.observeAll()
   for (const observation of after) expect(reignOf(observation)).toMatchObject({ leaderId: before.nodeId, term: before.term })
   expect(after.every(({ extras }) => Number(extras['strangersRefused']) > 0)).toBe(true)
   await expectSound(cluster, writers)
-}, (SECONDS + 120) * 1000)
+}, (SECONDS + 280) * 1000)

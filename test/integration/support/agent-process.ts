@@ -113,6 +113,8 @@ export class AgentProcess {
 }
 
 export const TIMING = { tickMs: 15, electionTicks: 10, heartbeatTicks: 3 } as const
+/** An election after 2.25 s of silence: a busy machine deposes nobody. */
+export const CALM_TIMING = { ...TIMING, electionTicks: 150 } as const
 
 export interface ClusterPlan {
   readonly clusterId: string

@@ -15,7 +15,7 @@ import { childProcesses } from '../../../src/main/console/hosts'
 import { createClient, type Client } from '../../../src/runtime/client'
 import { channelPair, webSocketChannel } from '../../../src/wire/channel'
 import { clientOver, createConsoleClient, type ConsoleClient } from '../../../src/wire/client'
-import { credentialsIn } from './agent-process'
+import { CALM_TIMING, credentialsIn } from './agent-process'
 import { built } from './built'
 import { signerIn } from './cluster'
 import { temporaryFolder } from './folders'
@@ -34,7 +34,7 @@ export interface RunningConsole {
 }
 
 /** A console in this process, its nodes as child processes, and a window's client joined to it in memory. */
-export async function startConsole(dataDirectory = temporaryFolder(), change: Partial<ConsoleOptions> = {}): Promise<RunningConsole> {
+export async function startConsole(dataDirectory = temporaryFolder(), change: Partial<ConsoleOptions> = {}, whenOver: (end: () => Promise<void>) => void = onTestFinished): Promise<RunningConsole> {
   const logged: string[] = []
   const notified: Notification[] = []
   const add = (text: string): void => void logged.push(text)
@@ -46,12 +46,22 @@ export async function startConsole(dataDirectory = temporaryFolder(), change: Pa
   const [near, far] = channelPair()
   service.connect(far)
   const client = clientOver(near)
-  onTestFinished(async () => {
+  whenOver(async () => {
     client.close()
     await service.stop()
   })
   return { service, client, logged, notified }
 }
+
+/** For stories in which the leader changes only when the story says so. */
+export const CALM: Pick<ConsoleOptions, 'forkAgent'> = {
+  forkAgent: async (name) => {
+    const forked = value(await childProcesses({ agentEntry: built.agentEntry, log: console })(name))
+    return ok({ ...forked, post: (message) => forked.post(message.kind === 'start-node' ? { ...message, timing: CALM_TIMING } : message) })
+  },
+}
+
+export const startCalmConsole = (dataDirectory = temporaryFolder()): Promise<RunningConsole> => startConsole(dataDirectory, CALM)
 
 /** A client as a browser's page would be, from the address that was printed. */
 export function clientOf(url: string): ConsoleClient {
@@ -100,6 +110,21 @@ export async function untilState(client: ConsoleClient, clusterId: string, wante
     return derivation.state === wanted ? derivation : undefined
   })
 }
+
+/** Waits until so many members have answered from now on, all with the same state. */
+export async function untilLevel(client: ConsoleClient, clusterId: string, members: number): Promise<void> {
+  const sinceMs = Date.now()
+  await until(`equal states on ${members} members`, 60_000, async () => {
+    const fresh = (await momentOf(client, clusterId)).observations.filter(({ reachability, atMs }) => reachability === 'ok' && atMs > sinceMs)
+    return fresh.length === members && new Set(fresh.map(({ extras }) => extras['appliedHash'])).size === 1
+  })
+}
+
+/** Waits until the console sees another leader than `dead`, in a cluster that is at risk. */
+export const untilSucceeded = (client: ConsoleClient, clusterId: string, dead: string): Promise<ClusterDerivation> => until(`a leader after ${dead}`, 60_000, async () => {
+  const each = await derivationOf(client, clusterId)
+  return each.state === 'at-risk' && 'value' in each.leader && ![null, dead].includes(each.leader.value) && each
+})
 
 export function leaderOf(derivation: ClusterDerivation): string {
   const { leader } = derivation

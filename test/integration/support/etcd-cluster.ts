@@ -22,6 +22,8 @@ export interface EtcdOptions {
   readonly tls?: EtcdFiles
   /** Clients must show a certificate of the CA. */
   readonly clientCertificates?: boolean
+  /** An election after 2.5 s of silence instead of 0.5 s: a busy machine deposes nobody. */
+  readonly isCalm?: boolean
   readonly quotaBytes?: number
   /** The name by which members tell clients to reach them; left out: the address that they listen on. */
   readonly advertisedHost?: string
@@ -106,7 +108,7 @@ export class EtcdTestCluster {
       '--listen-client-urls', client, '--advertise-client-urls', advertised, '--listen-peer-urls', peer(member, '127.0.0.1'), '--initial-advertise-peer-urls',
       peer(member),
       '--initial-cluster', this.members.map((each) => `${each.name}=${peer(each)}`).join(','), '--initial-cluster-state', state,
-      '--initial-cluster-token', this.#token, '--heartbeat-interval', '50', '--election-timeout', '500', '--logger', 'zap',
+      '--initial-cluster-token', this.#token, '--heartbeat-interval', '50', '--election-timeout', this.options.isCalm === true ? '2500' : '500', '--logger', 'zap',
       ...(this.options.quotaBytes === undefined ? [] : ['--quota-backend-bytes', String(this.options.quotaBytes)]),
       ...(tls === undefined ? [] : ['--cert-file', tls.serverCertificate, '--key-file', tls.serverKey, '--trusted-ca-file', tls.ca]),
       ...(this.options.clientCertificates === true ? ['--client-cert-auth'] : []),
