@@ -6,8 +6,8 @@ import { defineConfig } from 'vitest/config'
 const UNIT = ['src/{core,contract,wire,runtime,main,preload,sim}/**/*.test.ts', 'test/scenarios/**/*.test.ts']
 /** Unit tests share a process, so that each module is loaded once. A file that replaces a module needs a process of its own. */
 const MOCKING = globSync(UNIT, { cwd: import.meta.dirname }).filter((file) => readFileSync(`${import.meta.dirname}/${file}`, 'utf8').includes('vi.mock('))
-/** They measure time, or need a leader to stay in office under load. All other stories wait more than they work, and run side by side. */
-const ALONE = ['adversity', 'crash', 'etcd', 'large-answers', 'late-console', 'members', 'options', 'pbft', 'probe-kinds', 'serve', 'serve-recording', 'strangers/*'].map((name) => `test/integration/${name}.test.ts`)
+/** They measure time, have fixed ports, or need a leader to stay in office under load. All other stories wait more than they work, and run side by side. */
+const ALONE = ['adversity', 'crash', 'etcd', 'large-answers', 'late-console', 'older-data', 'options', 'pbft', 'probe-kinds', 'serve', 'serve-recording', 'strangers/*'].map((name) => `test/integration/${name}.test.ts`)
 /** Real processes on a slow machine. */
 const PATIENT = { environment: 'node', globalSetup: './test/integration/support/bundle.ts' } as const
 
@@ -20,6 +20,7 @@ export default defineConfig({
   test: {
     // How long a test may take says nothing about the code: a busy machine is slow.
     testTimeout: 300_000,
+    setupFiles: ['./test/properties.ts'],
     hookTimeout: 120_000,
     expect: { poll: { timeout: 20_000 } },
     // The default leaves one core to the user, which is half of a small machine.

@@ -11,6 +11,7 @@ const vitest = (...files) => [inRoot('node_modules', 'vitest', 'vitest.mjs'), 'r
 /** A new part is a line here: what Node runs, and the environment that makes it long. */
 const PARTS = {
   damage: { argv: vitest('test/integration/damage.test.ts'), env: { DAMAGE_CASES: '1000' } },
+  properties: { argv: vitest('src/', 'test/integration/wal'), env: { PROPERTY_SEED: String(Date.now() % 2 ** 31) } },
   disturbances: { argv: vitest('--project=nightly'), env: {} },
   crashes: { argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '500' } },
   kills: { argv: vitest('test/integration/history-crash.test.ts', 'test/integration/wal-release.test.ts'), env: { KILLS: '100' } },
