@@ -45,8 +45,9 @@ test('a window that crashed is loaded again', async ({ quorate }) => {
 
 test('the service behind the window is started again when it dies', async ({ quorate }) => {
   const named = () => processesNamed(quorate.app!, 'Quorate console')
+  await expect.poll(named).toHaveLength(1)
   const [first] = await named()
-  process.kill(first ?? 0, 'SIGKILL')
+  process.kill(first!, 'SIGKILL')
   await expect.poll(async () => (await named()).filter((pid) => pid !== first).length).toBe(1)
 })
 

@@ -2,6 +2,7 @@
 import type { Page } from '@playwright/test'
 import { expect, screenshotPath, test } from './support'
 import { startLocalCluster } from './support/story'
+import { visit } from './support/visit'
 
 const WIDTH = 480
 /** Tall enough for the longest page as a whole, so that a picture shows all of it. */
@@ -23,7 +24,7 @@ test('a narrow window shows every page without sideways scrolling', async ({ quo
   const base = /#(\/clusters\/[^/]+)/.exec(page.url())?.[1] ?? ''
   await page.setViewportSize({ width: WIDTH, height: HEIGHT })
   for (const place of ['/', '/welcome', '/attach', '/take-up', '/hosts', '/settings', '/simulator', ...CLUSTER_PAGES.map((name) => `${base}/${name}`)]) {
-    await page.evaluate((hash) => { location.hash = hash }, `#${place}`)
+    await visit(page, place)
     await expect(page.locator('main')).not.toBeEmpty()
     await expect(page.locator('main [aria-busy="true"]')).toHaveCount(0)
     if (place === '/simulator') await expect(page.locator('output[aria-label="Time"]')).toBeVisible({ timeout: 30_000 })

@@ -41,10 +41,12 @@ test('the leader is killed at night: one notification, one card, the moment and 
   const notifications = await notificationsOf(app)
   const copied = () => app.evaluate(({ clipboard }) => clipboard.readText())
   await startLocalCluster(page)
+  await goTo(page, 'Lab')
+  // Read last: drawing a page may cost a busy machine an election.
+  await expect(page.getByRole('region', { name: 'Drawing' })).toBeVisible()
   const leader = await leaderOf(page)
   const term = await termOf(page)
   const killed = `${leader} was killed in the Lab.`
-  await goTo(page, 'Lab')
   const lab = new URL(page.url()).hash.replace(/\w+$/, 'lab')
   for (const key of ['k', 'Enter']) await page.getByRole('region', { name: 'Drawing' }).locator(`[data-node="${leader}"]`).press(key)
   await expect(sentence(page)).toHaveText(new RegExp(`^Writes go on\\. .* ${leader} is down.*losing one more stops writes\\.$`))

@@ -85,13 +85,13 @@ test('a change waits for a member that does not answer, is cancelled, and goes o
   await page.getByRole('radio', { name: '5', exact: true }).click()
   await page.getByRole('button', { name: 'Start a local 5-node cluster' }).click()
   await expect(sentence(page)).toHaveText(allAgree(5), { timeout: 60_000 })
-  const leader = await leaderOf(page)
-  // A follower that is restarted after the other followers.
-  const last = leader === 'n5' ? 'n4' : 'n5'
+  // Paused, it does not lead, so it is restarted after the other followers.
+  const last = 'n5'
   await goToLab(page, 'Options')
   const actions = page.getByRole('group', { name: `Actions on ${last}` })
   await actions.getByRole('button', { name: 'Pause' }).click()
   await expect(sentence(page)).toHaveText(AT_RISK, { timeout: 30_000 })
+  await expect.poll(() => leaderOf(page)).toMatch(/n[1-4]/)
   await panel(page).getByRole('button', { name: 'Change…' }).click()
   const dialog = page.getByRole('alertdialog')
   await dialog.getByRole('switch', { name: 'Forwarding' }).click()
@@ -197,10 +197,11 @@ test('a node joins as what it was chosen to be: a learner does not vote, a witne
 
   await page.getByRole('button', { name: 'Add a node…' }).click()
   await dialog.getByRole('radio', { name: 'Voter' }).focus()
-  // As long as a finger takes, and one after the other: the choice follows the focus a moment later.
+  // The choice follows the focus a moment later, if the key is still down.
   for (const name of ['Learner', 'Witness']) {
-    await page.keyboard.press('ArrowRight', { delay: 80 })
+    await page.keyboard.down('ArrowRight')
     await expect(dialog.getByRole('radio', { name })).toBeChecked()
+    await page.keyboard.up('ArrowRight')
   }
   await expect(dialog.getByText('It votes and acknowledges, keeps no data and never leads.')).toBeVisible()
   await inBothThemes(page, `options-witness-${transport}`)

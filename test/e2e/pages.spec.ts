@@ -1,6 +1,7 @@
 /** Every page, in each language and each theme: without accessibility violations, and photographed. */
 import { expect, screenshotPath, test } from './support'
 import { accessibilityOf, chooseLanguage, chooseTheme, sentence, startLocalCluster, type Language } from './support/story'
+import { visit } from './support/visit'
 
 const CLUSTER_PAGES = ['topology', 'health', 'consensus', 'replication', 'alerts', 'events', 'lab'] as const
 /** Colours are those of the theme, names those of the language: no need to look at each pair. */
@@ -18,7 +19,7 @@ test('no page has an accessibility violation, in any language or theme', async (
     await chooseTheme(page, theme)
     await chooseLanguage(page, language)
     for (const place of places) {
-      await page.evaluate((hash) => { location.hash = hash }, `#${place}`)
+      await visit(page, place)
       await expect(page.locator('main')).not.toBeEmpty()
       await expect(page.locator('main [aria-busy="true"]')).toHaveCount(0)
       const name = place.split('/').at(-1) || 'overview'

@@ -4,6 +4,7 @@ import { pagesOf } from '../../src/renderer/src/app/cluster-pages'
 import { expect, screenshotPath, test } from './support'
 import { command } from './support/command'
 import { accessibilityOf, chooseLanguage, goTo, goToLab, leaderOf, openCluster, sentence, startLoad, startLocalCluster, type Language } from './support/story'
+import { visit } from './support/visit'
 
 const SIZES = [{ width: 1440, height: 900 }, { width: 1024, height: 700 }, { width: 1920, height: 1080 }] as const
 const STATES = ['healthy', 'disturbed', 'stopped'] as const
@@ -17,15 +18,6 @@ async function picture(page: Page, name: string): Promise<void> {
   await expect(page.locator('main [aria-busy="true"]')).toHaveCount(0)
   await page.mouse.move(0, 0)
   await page.screenshot({ path: screenshotPath(name), animations: 'disabled' })
-}
-
-/** Goes to a page, and waits until the one before has left. */
-async function visit(page: Page, path: string): Promise<void> {
-  if (page.url().endsWith(`#${path}`)) return
-  const before = await page.locator('main > *, main .frame > .content > *').last().elementHandle()
-  await page.evaluate((hash) => { location.hash = hash }, `#${path}`)
-  await before?.waitForElementState('hidden')
-  if (path === '/simulator') await page.locator('main output').first().waitFor()
 }
 
 /** Each state in each size, while languages and themes take turns. */

@@ -1,6 +1,6 @@
 /** A group in which one may lie, in the real window: made, watched, lied to, and healed. And a cluster whose members change. */
 import { expect, test } from './support'
-import { allAgree, goTo, goToLab, inBothThemes, QUORATE, sentence, startLoad, startLocalCluster } from './support/story'
+import { allAgree, goTo, goToLab, inBothThemes, leaderOf, QUORATE, sentence, startLoad, startLocalCluster } from './support/story'
 
 test('a PBFT cluster: views and a primary, a liar that the others expose, and its undo', async ({ quorate }) => {
   test.setTimeout(180_000)
@@ -15,7 +15,7 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   await goTo(page, 'Lab')
   // Read last: a busy machine changes views by itself.
   await expect(sentence(page)).toHaveText(allAgree(4, 'view'), { timeout: 60_000 })
-  const primary = /(n\d) leads/.exec(await sentence(page).innerText())?.[1] ?? ''
+  const primary = await leaderOf(page)
   await page.getByLabel(`Behaviour of ${primary}`).selectOption({ label: 'Equivocates' })
   await expect(page.getByText('A liar needs load')).toBeVisible()
   await startLoad(page)

@@ -22,7 +22,6 @@ test('load goes on through a partition of the leader, and healing ends it', asyn
   const { page, transport } = quorate
   await startLocalCluster(page)
   await expect(sentence(page)).toHaveText(QUORATE)
-  const leader = await leaderOf(page)
   await goTo(page, 'Lab')
   await startLoad(page)
   const completed = page.locator('dl').getByText('Completed', { exact: true }).locator('xpath=following-sibling::dd')
@@ -30,6 +29,7 @@ test('load goes on through a partition of the leader, and healing ends it', asyn
   await expect.poll(completedNow, { timeout: 30_000 }).toBeGreaterThan(100)
 
   await goToLab(page, 'Links')
+  const leader = await leaderOf(page)
   const member = page.locator(`[data-member="${leader}"]`)
   await member.focus()
   await member.press('ArrowRight')
