@@ -23,6 +23,8 @@ export function memberGone(state: RaftState, memberId: string): void {
   const voters = state.members.filter(({ id, kind }) => kind === 'voter' && id !== memberId).map(({ id }) => id)
   state.setLeader(null)
   state.resetTimers()
+  // One turn is too short a lead for a preferred voter on a busy machine: the others wait for their timeouts.
+  if (voters.some((id) => state.priorityOf(id) > state.priorityOf(state.id))) return
   state.succession = { order: voters.sort().sort((one, other) => state.priorityOf(other) - state.priorityOf(one)), sinceTick: state.ticks }
 }
 
