@@ -128,7 +128,7 @@ const TABLE: Readonly<Record<Profile, SwarmTraits | AimedTraits>> = {
   },
   groups: { protocols: CONFIGURED, weight: 2, isNightly: true, nodes: FEW, spares: [0, 2], faults: MIXED, scenes: ['longSplit', 'upsetJoin', 'darkAfterCommit'] },
   rests: {
-    protocols: ONE_HONEST_LOG, weight: 0, isNightly: true, isReading: true, nodes: FEW, settings: restSettings,
+    protocols: ONE_HONEST_LOG, isNightly: true, isReading: true, nodes: FEW, settings: restSettings,
     faults: { 'crash': 6, 'pause': 5, 'partition': 6, 'transfer-leadership': 1, 'loss': 1, 'delay': 1 },
   },
   transfers: { isNightly: true, nodes: FEW, spares: [0, 1, 1], aims: ['state-transfer'] },
