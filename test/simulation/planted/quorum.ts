@@ -80,7 +80,7 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     edits: [{ file: REPLICA, text: 'this.clock.see(highestStamp(state))', run: '' }],
   },
   {
-    id: 'quorum/filled-by-one', what: 'A member that lost its disk serves once it has pulled from one peer.', violates: 'Nothing Lost.', profile: 'disk',
+    id: 'quorum/filled-by-one', what: 'A member that lost its disk serves once it has pulled from one peer.', violates: 'Nothing Lost.', profile: 'transfers',
     edits: [{ file: LIVES, text: 'peers.every(({ isPulled }) => isPulled)', instead: 'peers.some(({ isPulled }) => isPulled)' }],
   },
   {
