@@ -26,8 +26,9 @@ beforeAll(async () => {
   data = temporaryFolder(whenOver)
   // Each new leader would count the life of a session anew.
   const { client } = await startConsole(data, CALM, whenOver)
-  await Promise.all([createCluster(client, 3, 'demo'), createCluster(client, 4, 'generals', 'pbft')])
-  heirs = await Promise.all([raft, pbft].map(killHolder))
+  // All locks of a cluster share one count of tokens, so the story that runs beside the others has its own.
+  await Promise.all([createCluster(client, 3, 'demo'), createCluster(client, 3, 'aside'), createCluster(client, 4, 'generals', 'pbft')])
+  heirs = await Promise.all([on('aside'), pbft].map(killHolder))
 })
 
 afterAll(async () => { for (const end of ends) await end() })
