@@ -59,6 +59,7 @@ export const REGRESSIONS: readonly Regression[] = [
   { protocol: 'raft', seed: 1744, profile: 'moments', story: 'a member is removed before it has applied the index of a read' },
   { protocol: 'raft', seed: 3723, profile: 'moments', story: 'the simulated operator gives the name of a witness to a member with data' },
   { protocol: 'raft', seed: 2100, profile: 'options', story: PLACE_NEVER_FILLED },
+  { protocol: 'primary-backup', seed: 100, profile: 'options', story: 'three members that were left out catch up one after the other, too slowly' },
   { protocol: 'paxos', seed: 20, profile: 'timeouts', story: NEVER_LONG_ENOUGH },
   { protocol: 'pbft', seed: 155, profile: 'timeouts', story: GIVEN_UP_TOO_SOON },
   { protocol: 'pbft', seed: 551, profile: 'moments', story: LEFT_BEFORE_DURABLE },

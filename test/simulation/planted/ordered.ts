@@ -14,7 +14,7 @@ export const PLANTED_ORDERED_BUGS = [
   },
   {
     id: 'ordered/joiner-too-early', protocol: 'chain', what: 'A joiner is taken in before it holds what is committed.', violates: 'Held by All; Durability.',
-    edits: [{ file: file('joining'), text: 'receiver.counts && receiver.stored >= log.committed', instead: 'receiver.counts' }],
+    edits: [{ file: file('joining'), text: 'receiver.stored >= log.committed', instead: 'true' }],
   },
   {
     id: 'ordered/old-epoch-accepted', protocol: 'primary-backup', profile: 'splits', what: 'Entries that were sent in an earlier epoch are appended.', violates: 'One Writer; Prefix.',
@@ -44,7 +44,7 @@ export const PLANTED_ORDERED_BUGS = [
   },
   {
     id: 'ordered/read-unconfirmed', protocol: 'primary-backup', profile: 'splits', what: 'The reader asks nobody whether its epoch still stands.', violates: 'Linearizability.',
-    edits: [{ file: file('reads'), text: 'joiner?.receiver.counts === true ? [...others, joiner.id] : others', instead: '[]' }],
+    edits: [{ file: file('reads'), text: 'joiner !== null ? [...others, joiner.id] : others', instead: '[]' }],
   },
   {
     id: 'ordered/reads-before-own-entry', protocol: 'primary-backup', profile: 'splits', what: 'A new first member answers reads before an entry of its epoch is committed.', violates: 'Linearizability.',
@@ -60,7 +60,7 @@ export const PLANTED_ORDERED_BUGS = [
   },
   {
     id: 'ordered/joiner-forgotten', protocol: 'chain', profile: 'joins', what: 'Commits stop waiting for a silent joiner, although the request to take it in may be under way.', violates: 'Held by All.',
-    edits: [{ file: file('joining'), text: 'joiner?.receiver.counts === true', instead: 'joiner?.receiver.counts === true && !isGone(state, joiner)' }],
+    edits: [{ file: file('joining'), text: 'epoch.joiner !== null', instead: '(epoch.joiner = epoch.joiner && isGone(state, epoch.joiner) ? null : epoch.joiner) !== null' }],
   },
   {
     id: 'chain/tail-restarts-in-its-epoch', protocol: 'chain', profile: 'joins', what: 'A tail that has restarted goes on in its epoch, without the joiner that it has asked for.', violates: 'Held by All.',

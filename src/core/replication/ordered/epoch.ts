@@ -45,7 +45,7 @@ export class Epoch {
   readonly number: number
   readonly claims: readonly MemberClaim[]
   readonly first: string | null
-  /** The member that learns first what is committed. It gives reads their index, and feeds the joiner. */
+  /** The member that learns first what is committed. It gives reads their index, and feeds the joiners. */
   readonly reader: string | null
   /** The member whose entries this one takes; null for the first. */
   readonly sender: string | null
@@ -59,8 +59,10 @@ export class Epoch {
   readonly isSeated: boolean
   readonly leads: boolean
   readonly reads: boolean
-  /** The joiner is the last of them. */
+  /** Those of the joiners come last. */
   readonly receivers: Receiver[]
+  readonly joiners = new Map<string, Joiner>()
+  /** The one joiner that counts. */
   joiner: Joiner | null = null
   /** The log is that of the first member up to here. */
   matched: number

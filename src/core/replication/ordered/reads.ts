@@ -10,7 +10,7 @@ import type { OrderedState } from './state'
 const isFull = (state: OrderedState): boolean => state.epoch.rounds.waiting + state.remoteReads.waiting >= state.config.limits.readsWaitingMax
 
 /** A joiner that counts confirms too: it may be a member already, and even the only one. */
-const confirmers = ({ others, joiner }: Epoch): readonly string[] => (joiner?.receiver.counts === true ? [...others, joiner.id] : others)
+const confirmers = ({ others, joiner }: Epoch): readonly string[] => (joiner !== null ? [...others, joiner.id] : others)
 
 export function read(state: OrderedState, token: number, here: boolean): ReadAnswer {
   const { epoch } = state

@@ -16,7 +16,7 @@ function isBroken(state: OrderedState): boolean {
     const alive = state.peers.get(id)?.alive
     return alive?.epoch === number && alive.life !== life
   }
-  return !isSeated || partners.some((id) => !answers(state, id)) || configuration.members.some(hasRestarted) || (joiner?.receiver.counts === true && isGone(state, joiner))
+  return !isSeated || partners.some((id) => !answers(state, id)) || configuration.members.some(hasRestarted) || (joiner !== null && isGone(state, joiner))
 }
 
 /** Asks again with every heartbeat while there is a reason. Only members ask: no other is known to hold what is committed. */
