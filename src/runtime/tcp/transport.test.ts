@@ -1,7 +1,8 @@
 import net from 'node:net'
+import tls from 'node:tls'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { freePorts } from '../../../test/integration/support/ports'
-import { framed } from '../../core/wire'
+import { encodeWelcome, framed, PROTOCOL_VERSION } from '../../core/wire'
 import { dialMember, TRUST_LIMITS, type Credentials } from '../trust'
 import { anAuthority, credentialsOf } from '../trust/credentials.fixture'
 import { TCP_LIMITS } from './limits'
@@ -297,4 +298,22 @@ test('groups share a link, and each frame arrives with the number of its group',
   await connected(one, 'n2')
   for (const group of [0, 1, 300]) one.transport.of(group).send('n2', Buffer.from('hello'))
   await vi.waitFor(() => { expect(heard).toEqual(['0:hello', '1:hello', '300:hello']) })
+})
+
+test('NODE_TLS_REJECT_UNAUTHORIZED=0 lets no impostor pass for a member', async () => {
+  const [member] = await members(1)
+  const { context, clusterId, salt } = credentialsOf('peer', 'n1', { authority: anAuthority() })
+  const welcome = framed([encodeWelcome({ version: PROTOCOL_VERSION, refusal: null, clusterId, nodeId: 'n1', protocol: 'raft', salt })])
+  const impostor = net.createServer((raw) => {
+    const socket = new tls.TLSSocket(raw, { isServer: true, secureContext: context })
+    socket.on('error', () => undefined).once('data', () => socket.write(welcome))
+  })
+  await new Promise<void>((resolve) => impostor.listen(member?.port, '127.0.0.1', resolve))
+  vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0')
+  onTestFinished(() => {
+    vi.unstubAllEnvs()
+    impostor.close()
+  })
+  const visited = await visit(member, credentialsOf('client', 'clients'))
+  expect(typeof visited === 'string' ? visited : 'welcome').toContain('no member of this cluster')
 })

@@ -92,7 +92,8 @@ class Dial implements Dialled {
   #secure(stream?: Duplex): net.Socket {
     const { credentials, member: { host, port } } = this.#options
     // Who it is, is asked of its certificate and its welcome: it may have any address.
-    const socket = tls.connect({ ...(stream === undefined ? { host, port } : { socket: stream }), secureContext: credentials.context, checkServerIdentity: () => undefined })
+    // Left out, `rejectUnauthorized` would follow the environment.
+    const socket = tls.connect({ ...(stream === undefined ? { host, port } : { socket: stream }), secureContext: credentials.context, rejectUnauthorized: true, checkServerIdentity: () => undefined })
     socket.setNoDelay(true)
     this.#listen(socket)
     socket.once('secureConnect', () => {

@@ -72,7 +72,7 @@ function handshake(expected: Expected, endpoint: string, socket: Duplex, host: s
   return new Promise((resolve) => {
     const name = tls.serverName ?? host
     const secure = connectTls({
-      socket, host: name, servername: isIP(name) === 0 ? name : '', ALPNProtocols: ['http/1.1'],
+      socket, host: name, servername: isIP(name) === 0 ? name : '', ALPNProtocols: ['http/1.1'], rejectUnauthorized: true,
       ...(tls.ca === null ? {} : { ca: tls.ca }),
       ...(tls.certificate === null || tls.key === null ? {} : { cert: tls.certificate, key: tls.key }),
     })
