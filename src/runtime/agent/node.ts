@@ -211,7 +211,7 @@ function clockOf(start: NodeStart, groups: Groups, transport: () => TcpTransport
   })
   const rest: Rest = new Rest({
     timing: start.timing, nowMs, peerIds,
-    send: (to, frame) => { transport().of(REST_FRAMES).send(to, frame) },
+    send: (to, frame) => { transport().sendOptional(to, REST_FRAMES, frame) },
     onGone: (peerId) => { groups.gone(peerId) },
     onChange: () => {
       ticker.setTickMs(rest.tickMs)

@@ -5,7 +5,7 @@ import type { Hello, Refusal } from '../../core/wire'
 import type { Admitted } from '../trust'
 import type { Clients } from './clients'
 import { TCP_LIMITS } from './limits'
-import { HEAD_DATA, HEAD_GROUP, HEAD_PING, HEAD_PONG, type Link } from './link'
+import { CARRYING_PROBE, HEAD_DATA, HEAD_GROUP, HEAD_PING, HEAD_PONG, type Link } from './link'
 import { Outbox } from './outbox'
 import type { ClientConnection, TcpOptions } from './types'
 
@@ -43,6 +43,7 @@ function admitPeer(peerId: string, socket: Socket, host: InboundHost): Admitted 
     link?.heardFrom()
     if (frame[0] === HEAD_DATA) host.onFrame(peerId, frame.subarray(1), 0)
     else if (frame[0] === HEAD_GROUP) onGroupFrame(new ByteReader(frame, 1))
+    else if (frame[0] === HEAD_PING && frame[1] === CARRYING_PROBE && frame.length > 2) onGroupFrame(new ByteReader(frame, 2))
     else if (frame[0] === HEAD_PING) link?.sendOver(outbox, HEAD_PONG, frame.subarray(1))
     else socket.destroy()
   }

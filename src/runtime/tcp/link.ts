@@ -15,6 +15,8 @@ export const HEAD_PING = 1
 export const HEAD_PONG = 2
 /** The number of a group follows, as a varint. `HEAD_DATA` is short for group 0. */
 export const HEAD_GROUP = 3
+/** A probe with this time and more bytes holds the frame of a group. Earlier versions only echo it. */
+export const CARRYING_PROBE = 0
 /** Weight of a new measurement in the smoothed round trip; RFC 6298 uses 1/8 at a far lower rate of samples. */
 const RTT_GAIN = 0.25
 

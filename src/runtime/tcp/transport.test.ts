@@ -317,3 +317,13 @@ test('NODE_TLS_REJECT_UNAUTHORIZED=0 lets no impostor pass for a member', async 
   const visited = await visit(member, credentialsOf('client', 'clients'))
   expect(typeof visited === 'string' ? visited : 'welcome').toContain('no member of this cluster')
 })
+
+test('an optional frame reaches its group', async () => {
+  const all = await members(2)
+  const heard: unknown[] = []
+  const one = await node('n1', all)
+  await node('n2', all, { onFrame: (from, frame, group) => heard.push([from, group, ...frame]) })
+  await connected(one, 'n2')
+  one.transport.sendOptional('n2', 127, Uint8Array.of(2))
+  await expect.poll(() => heard).toEqual([['n1', 127, 2]])
+})

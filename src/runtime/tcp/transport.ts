@@ -5,7 +5,7 @@ import { Entrance } from '../trust'
 import { Clients } from './clients'
 import { admit, refusalOf, type InboundHost } from './inbound'
 import { TCP_LIMITS } from './limits'
-import { HEAD_DATA, HEAD_GROUP, Link, type LinkHost } from './link'
+import { CARRYING_PROBE, HEAD_DATA, HEAD_GROUP, HEAD_PING, Link, type LinkHost } from './link'
 import type { Outbox } from './outbox'
 import type { OutgoingRule, TcpMember, TcpOptions } from './types'
 
@@ -76,6 +76,11 @@ export class TcpTransport implements Transport {
       send: (to, frame) => { this.links.get(to)?.send(HEAD_GROUP, new ByteWriter().varint(group).raw(frame).bytes) },
       statistics: () => this.statistics(),
     }
+  }
+
+  /** Sends a frame that members of earlier versions ignore. A frame of `of` would make them hang up, or raise an alarm. */
+  sendOptional(to: string, group: number, frame: Uint8Array): void {
+    this.links.get(to)?.send(HEAD_PING, new ByteWriter().varint(CARRYING_PROBE).varint(group).raw(frame).bytes)
   }
 
   /** Whom to dial and to let in from now on. A link whose peer is where it was is left alone; one that is not wanted any more is closed. */
