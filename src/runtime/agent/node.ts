@@ -134,7 +134,7 @@ function assemble({ start, credentials, chosen, logs, groups, host, log }: Parts
     credentials, protocol: start.protocol, clientsMustKnow: PROTOCOLS[start.protocol].mayLie, listen: start.listen,
     members: addresses, nowMs, random: Math.random, log,
     onGone: (peerId) => {
-      rest.wake()
+      rest.forget(peerId)
       groups.gone(peerId)
     },
     onFrame: (from, frame, group) => {

@@ -76,3 +76,10 @@ test('a call to wake that is lost is repeated with the next tick', () => {
 test('frames that name no stage are refused', () => {
   expect([[], [3], [2, 2]].map((bytes) => three().a.receive('b', Uint8Array.from(bytes)))).toEqual([false, false, false])
 })
+
+test('a peer that is known to have ended is not missed later, when it may run again', () => {
+  const { pass, gone, a } = three()
+  pass(SETTLED_MS)
+  a.forget('b')
+  expect([pass(1_000, 'b'), gone]).toEqual(['b', ['c misses b']])
+})

@@ -67,8 +67,7 @@ export class Rest {
     const nowMs = this.#advance()
     for (const [id, { stage, atMs }] of this.#peers) {
       if (nowMs - atMs <= REST_LIMITS.pulseMs + 2 * electionTicks * tickMs) continue
-      this.#peers.delete(id)
-      this.wake()
+      this.forget(id)
       if (stage === STAGE.ready) onGone(id)
     }
     // The others may rest already, and this member's timeouts still run fast.
@@ -82,6 +81,12 @@ export class Rest {
   wake(): void {
     this.#busyAtMs = this.#ranMs
     if (this.#stage !== STAGE.busy) this.#settle()
+  }
+
+  /** The process of a peer has ended. Its next process is silent until it is idle, and must not be taken for gone. */
+  forget(peerId: string): void {
+    this.#peers.delete(peerId)
+    this.wake()
   }
 
   /** Returns false if the frame is no word of a stage. */
