@@ -76,7 +76,7 @@ async function whyNobody(engine: Engine, target: Target, tunnels: Tunnels | null
 
 export const noConsole = (dataDirectory: string): Failure => ({
   code: 'no-console', message: `No console runs on ${dataDirectory}.`,
-  hint: 'Start one with `quorate serve` or `quorate cluster up`, or name its data directory with --data DIR.',
+  hint: 'Open the window, run `quorate serve` or `quorate cluster up`, or name another data directory with --data DIR.',
 })
 
 async function observeNamed(name: string, dataDirectory: string, use: Use): Promise<Outcome> {

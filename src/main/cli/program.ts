@@ -1,5 +1,6 @@
 /** The commands, their options and their help. */
 import { Command, CommanderError } from 'commander'
+import { isPackaged } from '../installed'
 import { listCommands } from './alerts/lists'
 import { checkCommand } from './check/check-command'
 import { clusterCommand, type ClusterCommandOptions } from './cluster-command'
@@ -83,7 +84,7 @@ Examples:
   $ quorate data put greeting hello
   $ quorate serve --port 8123
 
-Every command has its own --help.
+Every command has its own --help.${isPackaged ? ' Without a command, quorate opens its window.' : ''}
 ${EXIT_CODES_HELP}`)
   for (const each of [...listCommands(options.dataDirectory, finish), completionCommand(program, finish)]) program.addCommand(each)
   adopt(program, options)
