@@ -58,9 +58,17 @@ export interface OutsideMark {
   readonly file: DiskFile
 }
 
-/** A mark that is missing, damaged or of another log proves nothing. */
+/** Called before a new log gets its id, so that no crash leaves the mark of an earlier log beside it. */
+export function clearOutside({ file }: OutsideMark): void {
+  file.write(new Uint8Array(SLOT_BYTES), 0)
+  file.flush()
+}
+
+/** A mark that is missing or damaged proves nothing. A mark of another log is of a later log: the member was refilled since. */
 export function checkOutside(disk: Disk, { place, file }: OutsideMark, log: LogId, end: RecordLocation): Result<undefined, 'corrupt'> {
-  return locationIn(disk, file.read(0, SLOT_BYTES), 0, log) <= end ? ok() : fail(
+  const slot = file.read(0, SLOT_BYTES)
+  const marked = toHex(slot.subarray(0, 8))
+  return locationIn(disk, slot, 0, marked) <= (marked === log ? end : 0) ? ok() : fail(
     'corrupt', `Its folder is an older copy: the log had come further (${disk.place}).`,
     `Put the newest folder back, or refill the member. To start this copy and risk acknowledged writes, remove ${place}.`,
   )

@@ -4,7 +4,7 @@ import type { Disk, RecordLocation, RecoveredRecord } from '../ports'
 import { corrupt, storageFailure, type OpenFailureCode } from './failures'
 import { readIdentity, writeIdentity, type Identity } from './identity'
 import { WAL_LIMITS } from './limits'
-import { checkOutside, createMark, isMarked, Mark, type OutsideMark } from './mark'
+import { checkOutside, clearOutside, createMark, isMarked, Mark, type OutsideMark } from './mark'
 import { ORIGIN_FILE, originBytes } from './origin'
 import { readRecords, recover, type Recovered } from './recover'
 import { listSegments, locationOf, SEGMENT_HEADER_BYTES, segmentHeader, segmentName, type LogId, type Segments } from './segment'
@@ -90,7 +90,8 @@ function removeReleased(disk: Disk, { origin, released }: Recovered): void {
 }
 
 /** Gives the log its id and its mark. The identity names the id last: from then on a file that is missing is damage. */
-function giveId(disk: Disk, { identity, newId }: OpenOptions, segments: Segments, end: RecordLocation): LogId {
+function giveId(disk: Disk, { identity, newId, outside }: OpenOptions, segments: Segments, end: RecordLocation): LogId {
+  if (outside) clearOutside(outside)
   for (const [sequence, file] of segments) {
     file.write(segmentHeader(disk, sequence, file.bytes, newId), 0)
     file.flush()
