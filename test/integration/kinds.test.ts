@@ -74,6 +74,9 @@ test.each(kinds('primary-backup', 'chain'))('%s: one dies and writes go on, a se
   value(await act(second, 'kill'))
   await untilState(client, clusterId, 'no-quorum')
   expect(await operateOnce(data.cluster, { kind: 'add', key: 'late', delta: 1 }, soon(1_000))).not.toHaveProperty('reply')
+  // The survivor has to feed the first: a member that restarts finds old entries on its disk, and needs to send no snapshot.
+  value(await act(first, 'start'))
+  await lineup(2, second)
   value(await client.call('sandbox.healAll', { clusterId }))
   expect(await operateOnce(data.cluster, { kind: 'dequeue', key: 'jobs' }, soon())).toMatchObject({ reply: { kind: 'value' } })
   await expectKept(writers)
