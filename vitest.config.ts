@@ -8,6 +8,8 @@ const UNIT = ['src/{core,contract,wire,runtime,main,preload,sim}/**/*.test.ts', 
 const MOCKING = globSync(UNIT, { cwd: import.meta.dirname }).filter((file) => readFileSync(`${import.meta.dirname}/${file}`, 'utf8').includes('vi.mock('))
 /** They measure time, have fixed ports, or need a leader to stay in office under load. All other stories wait more than they work, and run side by side. */
 const ALONE = ['adversity', 'crash', 'etcd', 'large-answers', 'late-console', 'older-data', 'options', 'pbft', 'probe-kinds', 'serve', 'serve-recording', 'strangers/*'].map((name) => `test/integration/${name}.test.ts`)
+/** Real engines, two at a time. */
+const ENGINES = 'test/integration/engines/*.test.ts'
 /** Real processes on a slow machine. */
 const PATIENT = { environment: 'node', globalSetup: './test/integration/support/bundle.ts' } as const
 
@@ -32,8 +34,9 @@ export default defineConfig({
       { extends: true, plugins: [bundledTests()], test: { name: 'simulation', environment: 'node', include: ['test/simulation/**/*.test.ts'], testTimeout: 1_500_000 } },
       { extends: true, test: { name: 'package', environment: 'node', include: ['test/package/*.test.ts'] } },
       { extends: true, test: { name: 'architecture', environment: 'node', include: ['test/architecture/**/*.test.ts'] } },
-      { extends: true, test: { name: 'together', ...PATIENT, include: ['test/integration/**/*.test.ts'], exclude: ALONE, maxWorkers: 3, sequence: { groupOrder: 1 } } },
-      { extends: true, test: { name: 'nightly', ...PATIENT, include: ['test/nightly/*.test.ts'], maxWorkers: 1, sequence: { groupOrder: 3 } } },
+      { extends: true, test: { name: 'together', ...PATIENT, include: ['test/integration/**/*.test.ts'], exclude: [...ALONE, ENGINES], maxWorkers: 3, sequence: { groupOrder: 1 } } },
+      { extends: true, test: { name: 'engines', ...PATIENT, include: [ENGINES], hookTimeout: 300_000, maxWorkers: 2, sequence: { groupOrder: 4 } } },
+      { extends: true, test: { name: 'nightly', ...PATIENT, include: ['test/nightly/**/*.test.ts'], hookTimeout: 300_000, maxWorkers: 1, sequence: { groupOrder: 3 } } },
       // Real clusters share two cores with what they are asked.
       { extends: true, test: { name: 'integration', ...PATIENT, include: ALONE, maxWorkers: 1, sequence: { groupOrder: 2 } } },
     ],

@@ -90,6 +90,7 @@ async function runAll() {
   const simulating = () => part('Simulator', () => vitest('simulation', ['simulation'], NICE.computing))
   const waiting = async () => {
     await part('Integration tests, side by side', () => vitest('together', ['together']))
+    await part('Real engines', () => vitest('engines', ['engines']))
     await Promise.all([
       part('Integration tests, one at a time', () => vitest('integration', ['integration'])),
       part('Unit, renderer and architecture tests', () => vitest('unit', ['unit', 'mocking', 'renderer', 'architecture'], NICE.unit)),

@@ -27,6 +27,19 @@ const TESTS = [
   command('chromium', 'chromium'),
   command('etcd', 'etcd-server'),
   command('etcdctl', 'etcd-client'),
+  command('/usr/lib/postgresql', 'postgresql'),
+  command('patroni', 'patroni'),
+  command('/usr/lib/python3/dist-packages/etcd', 'python3-etcd'),
+  command('redis-server', 'redis-server'),
+  command('redis-sentinel', 'redis-sentinel'),
+  command('rabbitmq-server', 'rabbitmq-server'),
+  command('/usr/share/java/zookeeper.jar', 'zookeeper'),
+  command('nats-server', 'nats-server'),
+  command('mariadbd', 'mariadb-server'),
+  command('/usr/lib/galera', 'galera-4'),
+  command('rsync', 'rsync'),
+  command('promtool', 'promtool', 'prometheus'),
+  command('prometheus', 'prometheus'),
   command('openssl', 'openssl'),
   command('ssh', 'openssh-client'),
   command('sshd', 'openssh-server'),
@@ -34,10 +47,10 @@ const TESTS = [
 ]
 export const NEEDS = { window: WINDOW, unpack: UNPACK, compile: COMPILE, deb: DEB, tests: TESTS }
 
-/** The path of a command, or undefined. */
+/** The path of a command, or undefined. An absolute name stands for itself. */
 export function findCommand(name) {
   const entries = (process.env.PATH ?? '').split(path.delimiter)
-  return [...entries, '/usr/sbin', '/sbin'].map((entry) => path.join(entry, name)).find((file) => existsSync(file))
+  return [...entries, '/usr/sbin', '/sbin'].map((entry) => path.resolve(entry, name)).find((file) => existsSync(file))
 }
 
 async function missingOf(needs) {

@@ -1,23 +1,71 @@
 /** Clusters that others run: which engines there are, and how their members are reached. */
 import * as v from 'valibot'
-import type { NodeObservation } from '../core/observation'
+import type { EngineRuleCode, NodeObservation } from '../core/observation'
+import type { EngineLimit } from '../core/observe'
 import type { ClusterInfo } from './clusters'
 import { call } from './define'
-import { clusterId, clusterName } from './fields'
+import { clusterId, clusterName, nodeId } from './fields'
 import { REACH_CODES } from './reach'
 
 /** What an engine may take beside the addresses of its members. */
 export type TargetField = 'ca' | 'certificate' | 'key' | 'serverName' | 'user' | 'password'
+
+/** A text in each language of the window. */
+export type Texts<Text = string> = Readonly<Record<'en' | 'zh-CN', Text>>
+
+/** An alert rule that an engine brings. Its members report readings for it, and the user can change it like any other rule. */
+export interface EngineRule extends EngineLimit {
+  readonly code: EngineRuleCode
+  readonly pendingForMs: number
+  /** Who publishes the rule, or "Quorate" if the engine's project has none. */
+  readonly source: string
+  /**
+   * `says` tells what is wrong, and may hold {name}, {subject}, {detail}, {value} and {limit}; the last two are {valueMs} and {limitMs} for a duration.
+   * `cause` and `advice` hold no parameters.
+   */
+  readonly words: Texts<Readonly<Record<'title' | 'says' | 'cause' | 'advice', string>>>
+}
+
+/** The sentences of rules in one language, under the keys that their issues use. */
+export const sentencesOfRules = (rules: readonly EngineRule[], language: keyof Texts): Record<string, string> => Object.fromEntries(rules.flatMap(({ code, words }) => {
+  const { title, says, cause, advice } = words[language]
+  return [[`rule.${code}`, title], [`issue.${code}`, says], [`cause.${code}`, cause], [`advice.${code}`, advice]]
+}))
+
+/** A setting of one engine, such as the name of a database. In an address it is `?name=value`. */
+export interface EngineOption {
+  readonly name: string
+  readonly label: Texts
+  /** What the driver takes if the option is left out; shown as a placeholder. */
+  readonly usual: string
+  /** In an address it may also stand as the path: `id://host:port/value`. */
+  readonly isPath?: true
+}
 
 /** An engine as data. The form, the options of the command line and the notation of addresses are made from it. */
 export interface EngineDescription {
   /** In files and JSON, and what its addresses begin with: `id://host:port`. */
   readonly id: string
   readonly name: string
-  /** What addresses begin with if the members speak TLS. */
-  readonly tlsScheme: string
+  /** How an address says that the members speak TLS: by another scheme, or by a parameter whose values say how much is verified (null: no TLS). */
+  readonly tls: { readonly scheme: string } | { readonly parameter: string; readonly values: Readonly<Record<string, Verification | null>> }
   readonly defaultPort: number
   readonly fields: readonly TargetField[]
+  readonly options?: readonly EngineOption[]
+  /** The user that a password without a user name belongs to. */
+  readonly defaultUser?: string
+  readonly rules: readonly EngineRule[]
+}
+
+const VERIFICATIONS = ['full', 'ca', 'none'] as const
+/** What is checked of a member's certificate: its issuer and its name, its issuer alone, or nothing. */
+export type Verification = (typeof VERIFICATIONS)[number]
+
+/** The address of members, as the engine writes it. */
+export function addressOf({ id, tls }: Pick<EngineDescription, 'id' | 'tls'>, hosts: string, isSecure: boolean): string {
+  if (!isSecure) return `${id}://${hosts}`
+  if ('scheme' in tls) return `${tls.scheme}://${hosts}`
+  return `${id}://${hosts}?${tls.parameter}=${Object.keys(tls.values).find((value) => tls.values[value] === 'full') ?? ''}`
 }
 
 const hostText = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(1_024))
@@ -39,9 +87,13 @@ export const targetSchema = v.object({
       key: v.nullable(pem),
       /** The name to verify if it differs from the host. */
       serverName: v.nullable(v.pipe(v.string(), v.maxLength(253))),
+      /** Left out: 'full'. */
+      verify: v.exactOptional(v.picklist(VERIFICATIONS)),
     }),
   ),
   auth: v.nullable(v.object({ user: v.pipe(v.string(), v.minLength(1), v.maxLength(256)), password: v.pipe(v.string(), v.maxLength(4096)) })),
+  /** By the names of the engine's options. */
+  options: v.exactOptional(v.pipe(v.record(engineId, v.pipe(v.string(), v.maxLength(256))), v.maxEntries(16))),
   /** The host through which all members are reached over SSH, as `ssh` knows it: their addresses hold there. Left out: they are reached from here. */
   via: v.exactOptional(hostText),
   /** Another SSH configuration than the user's own, as `ssh -F` takes it. */
@@ -49,7 +101,7 @@ export const targetSchema = v.object({
 })
 export type Target = v.InferOutput<typeof targetSchema>
 
-const REACH_ERRORS = ['unreachable', 'tls-failed', 'certificate-rejected', 'auth-failed', 'wrong-engine', 'bad-certificate', 'different-clusters', ...REACH_CODES] as const
+const REACH_ERRORS = ['unreachable', 'tls-failed', 'certificate-rejected', 'auth-failed', 'wrong-engine', 'bad-certificate', 'different-clusters', 'no-rights', 'too-old', 'bad-answer', ...REACH_CODES] as const
 export type ReachCode = (typeof REACH_ERRORS)[number]
 
 export interface ProbeStep {
@@ -79,6 +131,8 @@ export const enginesContract = {
   'engines.attach': call<ClusterInfo>()(v.object({ name: clusterName, target: targetSchema }), ['name-taken', 'already-attached', ...REACH_ERRORS]),
   /** Give the secrets again if they could not be kept. */
   'engines.authenticate': call<null>()(v.object({ clusterId, target: targetSchema }), [...REACH_ERRORS]),
+  /** Takes a member off the list that its engine has forgotten. Refused while a member still names it. */
+  'engines.forget': call<null>()(v.object({ clusterId, nodeId }), ['still-a-member']),
   'engines.detach': call<null>()(v.object({ clusterId }), []),
   /** The target without its secrets, for the form that edits it. */
   'engines.target': call<{ readonly target: Target; readonly secretsHeld: 'none' | 'kept' | 'memory' | 'missing' }>()(v.object({ clusterId }), []),

@@ -1,5 +1,6 @@
 /** Alerts: health issues that lasted, with what the user said of them. */
 import * as v from 'valibot'
+import type { LimitUnit } from '../core/observe'
 import { call, stream } from './define'
 import { clusterId } from './fields'
 
@@ -53,7 +54,9 @@ export interface AlertRule {
   readonly resolveAfterMs: number
   readonly notify: boolean
   /** The limit a measure is held against, where the rule has one. */
-  readonly limit: { readonly value: number; readonly unit: 'ms' | 'share' | 'entries' | 'days' | 'changes' } | null
+  readonly limit: { readonly value: number; readonly unit: LimitUnit } | null
+  /** Of a rule that an engine brings: who publishes it. */
+  readonly source?: string
 }
 
 const durationMs = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(24 * 3600_000))

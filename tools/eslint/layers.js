@@ -5,6 +5,8 @@ const WORDS = ['src/core/base', 'src/core/observation']
 const VUE = ['vue', 'vue-router', 'pinia', 'vue-i18n', 'lucide-vue-next']
 const R = 'src/renderer/src'
 const FEATURE_MAY = ['src/contract', 'src/core', `${R}/ui`, `${R}/composables`, `${R}/bridge`]
+/** The libraries that speak to engines. */
+const CLIENTS = ['@grpc/grpc-js', '@grpc/proto-loader', 'ioredis', 'mysql2', 'pg', 'yaml']
 const row = (dir, may, node = false, pkg = []) => ({ dir, may, node, pkg })
 export const LAYERS = [
   row('src/core/base', []),
@@ -36,6 +38,9 @@ export const LAYERS = [
   row('src/main/desktop', ['src/contract', 'src/core/base', 'src/main/installed'], true, ['electron', 'valibot']),
   // One domain each, blind to each other: a domain declares the interface it needs, service.ts passes it in.
   row('src/main/console/*', ['src/contract', 'src/core', 'src/wire'], true, ['valibot']),
+  // Engines bring rules with words of their own.
+  row('src/main/console/words', ['src/contract', 'src/core', 'src/main/console/engines/table']),
+  row('src/main/console/health', ['src/contract', 'src/core', 'src/wire', 'src/main/console/words'], true, ['valibot']),
   // It makes the keys of its clusters, runs their members on hosts, and changes them by operations.
   row('src/main/console/sandbox', ['src/contract', 'src/core', 'src/runtime/trust', 'src/main/console/hosts', 'src/main/console/operations', 'src/main/console/time'], true, ['shamir-secret-sharing', 'valibot']),
   // A client of the clusters that have no leader.
@@ -43,8 +48,8 @@ export const LAYERS = [
   // Other machines are reached over SSH.
   row('src/main/console/hosts', ['src/contract', 'src/core', 'src/wire', 'src/main/ssh', 'src/main/installed'], true, ['valibot']),
   row('src/main/console/operations', ['src/contract', 'src/core', 'src/main/console/hosts'], true, ['valibot']),
-  row('src/main/console/history', ['src/contract', 'src/core', 'src/wire'], true, ['better-sqlite3', 'valibot']),
-  row('src/main/console/engines', ['src/contract', 'src/core', 'src/wire', 'src/main/console/time'], true, ['@grpc/grpc-js', '@grpc/proto-loader', 'valibot']),
+  row('src/main/console/history', ['src/contract', 'src/core', 'src/wire', 'src/main/console/words'], true, ['better-sqlite3', 'valibot']),
+  row('src/main/console/engines', ['src/contract', 'src/core', 'src/wire', 'src/main/console/time'], true, ['valibot', ...CLIENTS]),
   // How a host is reached: configuration, known keys, connections. The console and the command line use it.
   row('src/main/ssh', ['src/contract', 'src/core'], true, ['ssh2', 'valibot']),
   row('src/main/console', ['src/contract', 'src/core', 'src/wire', 'src/main/console', 'src/main/ssh'], true, ['valibot', 'electron']),

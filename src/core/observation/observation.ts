@@ -105,6 +105,8 @@ export interface Lag {
 
 export interface PeerObservation {
   readonly id: string
+  /** What the reporter calls a peer that is no known member. */
+  readonly name?: string
   readonly stage: 'sent' | 'written' | 'flushed' | 'applied'
   /** The last position the reporter knows this peer to hold at that stage. */
   readonly position: Measured<Position>
@@ -151,8 +153,21 @@ export interface StoreObservation {
   readonly kept: { readonly updates: number; readonly waitsFor: readonly string[] }
 }
 
+/** Commits of a primary wait until `count` standbys have confirmed them. `among` are the connected standbys that may confirm. */
+export interface Confirmation {
+  readonly count: number
+  readonly among: readonly string[]
+}
+
+/**
+ * What a group is, if a cluster has several. Two kinds take no writes of clients: `watchers` decide on failovers, and `meta` decides which other
+ * groups exist.
+ */
+export type GroupKind = 'data' | 'shard' | 'queue' | 'stream' | 'consumer' | 'watchers' | 'meta'
+
 export interface GroupObservation {
   readonly groupId: string
+  readonly kind?: GroupKind
   /** Left out: 'majority'. */
   readonly rule?: QuorumRule
   readonly role: Measured<Role>
@@ -163,6 +178,10 @@ export interface GroupObservation {
   readonly log: LogObservation
   readonly peers: readonly PeerObservation[]
   readonly refill?: RefillStep
+  /** By the rule 'primary': whether anything promotes a standby when the primary fails. Left out: 'automatic'. */
+  readonly failover?: 'automatic' | 'manual' | 'paused'
+  /** By the rule 'primary', said by the primary. Left out if commits go on without any standby. */
+  readonly waitsFor?: Confirmation
   /** With a route, the voters of `members` are the configuration, in its order. A member that is left out or joins has the role `learner`. */
   readonly route?: Route
   /** This group holds no data: it decides who belongs to the other group of the cluster. */
@@ -191,6 +210,21 @@ export interface Alarm {
   readonly proof?: string
 }
 
+/** What a member reports for one alert rule of its engine. A rule without a limit holds whenever it is reported. */
+export interface Reading {
+  readonly rule: EngineRuleCode
+  readonly value?: number
+  /** The member that it is about. Left out: the reporter. Null: the whole cluster, so that equal readings of several members are one issue. */
+  readonly about?: string | null
+  /** Which slot, queue or thread it is about. */
+  readonly subject?: string
+  /** The engine's own text, such as its last error. It may change while the issue stays the same. */
+  readonly detail?: string
+}
+
+/** The id of the engine, a dot, and the name of the rule. */
+export type EngineRuleCode = `${string}.${string}`
+
 /** The code of the alarm that stays with a member that ended because its disk was full. */
 export const NO_SPACE = 'no-space'
 
@@ -215,6 +249,7 @@ export interface NodeObservation {
   readonly groups: readonly GroupObservation[]
   readonly links: readonly LinkObservation[]
   readonly alarms: readonly Alarm[]
+  readonly readings?: readonly Reading[]
   readonly version: Measured<string>
   readonly storage: { readonly usedBytes: Measured<bigint>; readonly inUseBytes: Measured<bigint>; readonly quotaBytes: Measured<bigint> }
   /** Left out by silent members, older agents and older recordings. */

@@ -3,9 +3,11 @@ import { isUnknown } from '../observation'
 import { accusationsOf } from './accusations'
 import { lineupTrouble, smallerMargin, whoStandsWhere, whyWritesWait } from './configuration'
 import type { Earlier } from './earlier'
+import { isEngineRule } from './engine-issues'
 import { stopsWrites } from './issues'
 import { cutOff, PARTITION } from './link-issues'
 import { lacksMajority } from './margin'
+import { standbysInWords, whyPrimaryStopped } from './primary'
 import { about, fenceParameters, sentence } from './sentence'
 import { beginningsOf, reignKey, type Beginnings } from './since'
 import { conflictsIn, storeNews, strandedUpdates, tooFewFor, whoTakesWrites } from './store'
@@ -16,6 +18,7 @@ import type { GroupDerivation, HealthIssue, IssueCode, MemberState, Need, Quorum
 const TIME_OF_DAY_MS_MAX = 12 * 3_600_000
 /** One slow answer raises these issues, so they count only after `STRAINED_MS_MIN`. */
 const FLEETING: readonly IssueCode[] = ['high-latency', 'replication-lag']
+const isFleeting = ({ code, measure }: HealthIssue): boolean => FLEETING.includes(code) || (isEngineRule(code) && measure !== undefined)
 const STRAINED_MS_MIN = 5_000
 /** Critical issues that `troubleOf` has shorter words for. */
 const TOLD_AS_TROUBLE: readonly IssueCode[] = ['data-lost', 'member-damaged', 'misbehaviour']
@@ -33,8 +36,8 @@ const silentIn = ({ counted }: Survey): Voice[] => counted.filter((voice) => !vo
 
 function worstIssue({ survey, earlier, issues }: Findings): HealthIssue | undefined {
   const lasts = survey.nowMs - (earlier.strainedSinceMs ?? survey.nowMs) >= STRAINED_MS_MIN
-  const heeded = issues.filter(({ code }) => survey.thresholds.rulesOff?.includes(code) !== true)
-  return issues.find(({ severity }) => severity === 'critical') ?? heeded.find(({ code }) => !FLEETING.includes(code)) ?? (lasts ? heeded[0] : undefined)
+  const heeded = issues.filter(({ code, severity }) => severity !== 'info' && survey.thresholds.rulesOff?.includes(code) !== true)
+  return issues.find(({ severity }) => severity === 'critical') ?? heeded.find((issue) => !isFleeting(issue)) ?? (lasts ? heeded[0] : undefined)
 }
 
 /** A console that listens writes down a silence again and again. */
@@ -113,6 +116,7 @@ function marginInWords({ survey, margin }: Findings, trouble: Sentence | null): 
   const canLose = margin.canLose ?? 0
   if (survey.lineup !== null) return [...asSentence(trouble), smallerMargin(survey, canLose)]
   if (trouble !== null) return [sentence(canLose > 0 ? 'margin.more' : 'margin.none', { ...trouble.parameters, troubleKey: trouble.key, canLose })]
+  if (survey.rule === 'primary') return standbysInWords(survey, canLose)
   if (typeof survey.rule === 'object') return [sentence(canLose > 0 ? 'margin.store.whole' : 'margin.store.small', { voters, canLose })]
   return [sentence(canLose > 0 ? 'margin.whole' : voters === 1 ? 'margin.single' : 'margin.small', { agreeing, voters, canLose })]
 }
@@ -123,7 +127,8 @@ function whatIsWrong(findings: Findings): Sentence[] {
   if (isUnrecorded(survey)) return [about('margin.unrecorded', silentIn(survey))]
   const trouble = findings.state === 'at-risk' ? troubleOf(findings) : null
   const issue = worstIssue(findings)
-  const isNews = issue !== undefined && (trouble === null || (issue.severity === 'critical' && !TOLD_AS_TROUBLE.includes(issue.code)))
+  if (issue?.code === 'two-primaries') return [issue.sentence]
+  const isNews = issue !== undefined && (trouble === null || issue.code === 'standby-astray' || (issue.severity === 'critical' && !TOLD_AS_TROUBLE.includes(issue.code)))
   return [
     ...(isNews ? [issue.sentence] : []),
     ...cutBesides(findings, trouble),
@@ -147,6 +152,7 @@ function withQuorum(findings: Findings, beginnings: Beginnings): Sentence {
 
 function whyStopped({ survey, margin: { answering, voters } }: Findings): Sentence {
   if (survey.lineup !== null) return whyWritesWait(survey).sentence
+  if (survey.rule === 'primary') return whyPrimaryStopped(survey).sentence
   return typeof survey.rule === 'object' ? tooFewFor(survey, survey.rule) : sentence(lacksMajority(survey) ? 'leads.too-few' : 'leads.undecided', { answering, voters })
 }
 

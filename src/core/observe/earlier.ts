@@ -4,6 +4,7 @@
  */
 import type { ClusterMoment, Measured } from '../observation'
 import { isUnknown } from '../observation'
+import { brokenRules } from './engine-issues'
 import { lagReadings } from './lag-readings'
 import { partsOf } from './groups'
 import { knownData, type KnownData } from './lost-data'
@@ -26,7 +27,7 @@ export interface Earlier extends KnownData, Beginnings {
   readonly quorumAtMs: number | null
   /** The last state in which it was known whether writes go on; null if there was none. */
   readonly lastSeen: 'quorate' | 'at-risk' | 'no-quorum' | null
-  /** Since when some round trip or lag is over its limit without a break; null if none is. */
+  /** Since when some round trip, lag or reading is over its limit without a break; null if none is. */
   readonly strainedSinceMs: number | null
   /** Directions that have been up, as "from>to". */
   readonly linked: ReadonlySet<string>
@@ -92,7 +93,7 @@ function rememberGroup(earlier: Earlier, moment: ClusterMoment, thresholds: Thre
   const state = stateOf(survey, earlier)
   const readings = lagReadings(survey)
   const isSlow = ({ rttMs }: { readonly rttMs: Measured<number> }): boolean => !isUnknown(rttMs) && rttMs > thresholds.highLatencyMs
-  const isStrained = readings.some(({ distance }) => (distance ?? 0) > thresholds.lagEntries) || moment.observations.some((each) => isSlow(each) || each.links.some(isSlow))
+  const isStrained = readings.some(({ distance }) => (distance ?? 0) > thresholds.lagEntries) || moment.observations.some((each) => isSlow(each) || each.links.some(isSlow) || brokenRules(each, thresholds).some(([, { limit }]) => limit !== null))
   return {
     ...known,
     quorumAtMs: survey.quorum ? moment.atMs : earlier.quorumAtMs,

@@ -3,8 +3,10 @@ import type { Alarm, Reachability } from '../observation'
 import { ALARM_CODES, isUnknown } from '../observation'
 import { accusationsOf, MISBEHAVIOUR } from './accusations'
 import { smallerMargin, whyWritesWait } from './configuration'
+import { engineIssues } from './engine-issues'
 import { isCutBetween, isCutFromLeader, linkFailed } from './link-issues'
 import { lacksMajority } from './margin'
+import { primaryIssues, whyPrimaryStopped } from './primary'
 import { CONSOLE, lossInWords, sentence } from './sentence'
 import { tooFewFor } from './store'
 import type { Survey, Voice } from './survey'
@@ -88,7 +90,7 @@ function highLatency({ survey, links }: IssueInput): HealthIssue[] {
 
 function lowAvailability({ survey, state, margin }: IssueInput): HealthIssue[] {
   // At the edge of the quorum and beyond it, other issues say more.
-  if (state !== 'at-risk' || margin.canLose === 0) return []
+  if (state !== 'at-risk' || margin.canLose === 0 || survey.rule === 'primary') return []
   const value = margin.answering / margin.voters
   const limit = survey.thresholds.lowAvailabilityShare
   if (value >= limit) return []
@@ -105,6 +107,7 @@ type Words = Pick<HealthIssue, 'sentence' | 'cause' | 'advice'>
 function outageOf(survey: Survey, counts: HealthIssue['sentence']['parameters']): Words & { readonly code: 'quorum-lost' | 'no-leader' } {
   const { lineup, rule } = survey
   if (lineup !== null) return { code: lacksMajority(survey) || lineup.members[0]?.answering === true ? 'quorum-lost' : 'no-leader', ...whyWritesWait(survey) }
+  if (rule === 'primary') return whyPrimaryStopped(survey)
   if (typeof rule === 'object') return { code: 'quorum-lost', sentence: tooFewFor(survey, rule), cause: 'cause.several-down', advice: 'advice.restore-members' }
   return lacksMajority(survey)
     ? { code: 'quorum-lost', sentence: sentence('issue.quorum-lost', counts), cause: 'cause.majority-down', advice: 'advice.restore-majority' }
@@ -120,7 +123,8 @@ function quorumIssues({ survey, state, margin, disagreements }: IssueInput): Hea
     const outage = outageOf(survey, counts)
     return [{ ...outage, key: outage.code, severity: 'critical', clusterId, by: by.length > 0 ? by : [CONSOLE], measure }]
   }
-  if (state !== 'at-risk' || margin.canLose !== 0) return []
+  // Each standby that is away or astray has an issue of its own.
+  if (state !== 'at-risk' || margin.canLose !== 0 || survey.rule === 'primary') return []
   // A single cause has an issue of its own, which says more.
   const silent = survey.counted.filter((voice) => !voice.answering && !voice.stale).length
   const others = survey.partition !== null || margin.faulty > 0 || survey.lost.size > 0 || disagreements.some(({ about }) => about !== 'members')
@@ -139,6 +143,7 @@ const viewsText = (survey: Survey, { views }: Disagreement): string =>
 const isApart = ({ reign }: Survey, voice: Voice | undefined): boolean => voice?.voter === true && voice.answering && reign?.agreeing.has(voice.id) === false
 
 function disagreementIssues({ survey, state, disagreements }: IssueInput): HealthIssue[] {
+  if (survey.rule === 'primary') return []
   const issueOf = (about: Disagreement['about'], severity: HealthIssue['severity'], cause: string, advice: string): HealthIssue[] => {
     const found = disagreements.find((each) => each.about === about)
     if (found === undefined) return []
@@ -224,8 +229,8 @@ function misbehaviour({ survey }: IssueInput): HealthIssue[] {
   })
 }
 
-const OF_GROUPS = [dataLost, quorumIssues, disagreementIssues, replicationLag]
-const ALL = [dataLost, nodeFailed, memberDamaged, quorumIssues, disagreementIssues, linkFailed, lowAvailability, highLatency, replicationLag, misbehaviour, clusterAlarms, engineAlarms]
+const OF_GROUPS = [dataLost, quorumIssues, primaryIssues, disagreementIssues, replicationLag]
+const ALL = [dataLost, nodeFailed, memberDamaged, quorumIssues, primaryIssues, disagreementIssues, linkFailed, lowAvailability, highLatency, replicationLag, misbehaviour, clusterAlarms, engineAlarms, engineIssues]
 
 /** Finds the issues of the members and links, of one group, or of both. A cluster that was stopped on purpose has none. */
 export function issuesOf(input: IssueInput, about: 'members' | 'group' | 'both'): HealthIssue[] {

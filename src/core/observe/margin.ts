@@ -1,6 +1,6 @@
 import { isDown, isUnknown, type ClusterMoment } from '../observation'
 import { accusationsOf, faultyAtLeast } from './accusations'
-import { leads, mainGroup, spareAmong, type Survey, type Voice } from './survey'
+import { leads, mainGroup, primaryIn, spareAmong, type Survey, type Voice } from './survey'
 import type { MemberState, QuorumMargin } from './types'
 
 /** It is known not to take part. A member that refused, or whose process is known not to run, is down; a timeout tells so only while others do answer. */
@@ -46,7 +46,10 @@ function isWhole(survey: Survey): boolean {
 function spareWithout(survey: Survey, gone: readonly string[]): number {
   const { lineup, deciders, electorates } = survey
   const left = new Set([...agreeingIn(survey)].filter((id) => !survey.lost.has(id) && !gone.includes(id)))
-  if (lineup === null) return spareAmong(electorates, left)
+  const waitsFor = primaryIn(survey)?.group?.waitsFor
+  // A standby that nobody can ask counts on the word of its primary.
+  const confirming = waitsFor === undefined ? Infinity : waitsFor.among.filter((id) => left.has(id) || !survey.byId.has(id)).length - waitsFor.count
+  if (lineup === null) return Math.min(confirming, spareAmong(electorates, left))
   const votes = deciders === null ? Infinity : spareWithout(deciders, gone)
   return Math.min(left.size - 1, left.size === lineup.members.length ? Math.max(0, votes) : votes)
 }
@@ -61,7 +64,8 @@ export function stateOf(survey: Survey, earlier: { readonly everLed: boolean }):
   if (voters.every((voice) => !voice.stale && voice.observation?.reachability === 'stopped')) return 'stopped'
   if (voters.every((voice) => voice.stale)) return 'unknown'
   const answering = voters.filter((voice) => voice.answering).length
-  if (answering > 0 && typeof rule !== 'object' && deciders === null && !earlier.everLed && !hasBeenLed(survey.moment)) return 'starting'
+  if (rule === 'primary' && survey.reign !== null) return 'no-quorum'
+  if (answering > 0 && typeof rule !== 'object' && rule !== 'primary' && deciders === null && !earlier.everLed && !hasBeenLed(survey.moment)) return 'starting'
   const blind = voters.filter((voice) => isBlindSpot(voice, answering > 0)).map(({ id }) => id)
   return blind.length > 0 && spareAmong(survey.electorates, new Set([...agreeingIn(survey), ...blind])) >= 0 ? 'unknown' : 'no-quorum'
 }

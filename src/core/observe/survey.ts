@@ -254,6 +254,23 @@ function reignOf(voters: readonly Voice[], byId: ReadonlyMap<string, Voice>, rul
   return best === null ? null : { ...best, denied: isDenied(byId.get(best.leaderId), best.leaderId, best.fence, rule) }
 }
 
+/** The member that says that it is primary in the highest fence, with the standbys that it feeds directly or through other standbys. */
+function reignOfPrimary(voters: readonly Voice[], byId: Survey['byId']): Reign | null {
+  const follows = (voice: Voice | undefined, primary: Voice, hops: number): boolean => {
+    const group = voice?.group ?? null
+    if (voice === primary || group === null) return voice === primary
+    return hops > 0 && !leads(group) && typeof group.leaderId === 'string' && follows(byId.get(group.leaderId), primary, hops - 1)
+  }
+  const reigns = voters.flatMap((primary): Reign[] => {
+    if (primary.group === null || !leads(primary.group)) return []
+    return [{ leaderId: primary.id, fence: primary.group.fence, agreeing: new Set(voters.filter((voice) => follows(voice, primary, voters.length)).map(({ id }) => id)), denied: false }]
+  })
+  const later = (one: Reign, other: Reign): number => (isUnknown(one.fence) || isUnknown(other.fence) ? 0 : (compareFences(other.fence, one.fence) ?? 0))
+  return reigns.sort((one, other) => later(one, other) || other.agreeing.size - one.agreeing.size)[0] ?? null
+}
+
+export const primaryIn = ({ reign, byId }: Pick<Survey, 'reign' | 'byId'>): Voice | undefined => byId.get(reign?.leaderId ?? '')
+
 function electoratesOf(voters: readonly Voice[], rule: QuorumRule): readonly Electorate[] {
   const halves = voters.some(({ half }) => half !== undefined) ? (['incoming', 'outgoing'] as const) : [null]
   return halves.map((other) => {
@@ -296,8 +313,9 @@ export function surveyOf(moment: ClusterMoment, nowMs: number, thresholds: Thres
   // A voter that is cut off from its leader, or has committed more than its leader holds, cannot follow it, whatever it says.
   const able = voters.filter((voice) => !mute.has(voice.id) && !isCutOff(voice) && typeof lost.get(voice.id)?.leaderId !== 'string')
   const lineup = configuration && lineupOf(configuration, moment, byId)
-  const reign = lineup !== null ? reignAlong(lineup, able, thresholds.staleAfterMs) : typeof rule === 'object' ? leaderlessReign(able, needed, partition) : reignOf(able, byId, rule)
-  const isLed = reign !== null && !reign.denied && (rule !== 'primary' || reign.agreeing.has(reign.leaderId ?? ''))
+  const reign = lineup !== null ? reignAlong(lineup, able, thresholds.staleAfterMs) : typeof rule === 'object' ? leaderlessReign(able, needed, partition) : rule === 'primary' ? reignOfPrimary(able, byId) : reignOf(able, byId, rule)
+  const waitsFor = primaryIn({ reign, byId })?.group?.waitsFor
+  const isLed = reign !== null && !reign.denied && (waitsFor === undefined || waitsFor.among.length >= waitsFor.count)
   const quorum = isLed && spareAmong(electorates, reign.agreeing) >= 0
   const deciding = configurationPart(moment)
   const deciders = deciding && surveyOf(deciding, nowMs, thresholds)

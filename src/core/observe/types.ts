@@ -1,5 +1,5 @@
 /** What the pure derivations make of a ClusterMoment. Screens, alerts and the command line show these and derive nothing else. */
-import type { Claim, Fence, Lag, Measured, Position, Reachability, Role, Route, StoreObservation } from '../observation'
+import type { Claim, EngineRuleCode, Fence, Lag, Measured, Position, Reachability, Role, Route, StoreObservation } from '../observation'
 import type { MetricName } from './metrics'
 
 /**
@@ -131,7 +131,7 @@ export interface LogPositions {
 export type IssueCode =
   | 'data-lost' | 'node-failed' | 'member-damaged' | 'link-failed' | 'high-latency' | 'low-availability' | 'no-leader' | 'members-disagree'
   | 'quorum-at-risk' | 'quorum-lost' | 'replication-lag' | 'engine-alarm' | 'misbehaviour' | 'host-away' | 'host-disk' | 'host-memory' | 'host-cpu' | 'host-clock'
-  | 'leader-changes' | 'slow-disk' | 'quota' | 'certificate-expiry' | 'clock-offset'
+  | 'leader-changes' | 'slow-disk' | 'quota' | 'certificate-expiry' | 'clock-offset' | 'two-primaries' | 'standby-astray' | EngineRuleCode
 
 export type Severity = 'info' | 'warning' | 'critical'
 
@@ -152,7 +152,19 @@ export interface HealthIssue {
   readonly cause: string
   readonly advice: string
   /** The measured figure and the limit it crossed, with their unit, where the issue has one. */
-  readonly measure?: { readonly value: number; readonly limit: number; readonly unit: 'ms' | 'share' | 'entries' | 'voters' | 'days' | 'changes' }
+  readonly measure?: { readonly value: number; readonly limit: number; readonly unit: LimitUnit | 'voters' }
+  /** Of an engine's rule: it often follows from another failure, and then belongs to the incident of that failure. */
+  readonly isEffect?: true
+}
+
+export type LimitUnit = 'ms' | 'share' | 'entries' | 'days' | 'changes' | 'bytes' | 'count'
+
+/** When the readings for a rule of an engine are an issue. */
+export interface EngineLimit {
+  readonly severity: Severity
+  /** A reading above the value is an issue, or with `isLower` one below it. Null: every reading is. */
+  readonly limit: { readonly value: number; readonly unit: LimitUnit; readonly isLower?: true } | null
+  readonly isEffect?: true
 }
 
 export interface Thresholds {
@@ -180,6 +192,8 @@ export interface Thresholds {
   readonly certificateDays: number
   /** How far the clock of a member may differ from the console's. */
   readonly clockOffsetMs: number
+  /** The rules of the cluster's engine that are switched on, by their codes. */
+  readonly engineRules?: Readonly<Record<string, EngineLimit>>
 }
 
 /** Who belongs to a group with a route, and who decides that. */

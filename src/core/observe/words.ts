@@ -33,6 +33,10 @@ export const ENGLISH = {
   'waits.stuck': 'Every write waits for {names}, and nobody can be taken out: {needed} of {voters} must agree on who belongs.',
   'waits.last': 'Only {names} is known to hold all writes. | Only {names} are known to hold all writes.',
   'waits.quorums': 'A write needs {write} of {voters} members and a read {read}, but a request reaches only {agreeing}.',
+  'waits.standbys': 'Every commit of {leader} waits for {count} standby, and {present} can confirm. | Every commit of {leader} waits for {count} standbys, and {present} can confirm.',
+  'waits.primary.manual': 'No member is primary, and nothing promotes a standby.',
+  'waits.primary.automatic': 'No member is primary, and no standby has taken over yet.',
+  'waits.nobody': 'No member answers.',
   'store.on-one-disk': '{count} acknowledged update is on one disk only. | {count} acknowledged updates are on one disk only.',
   'store.stranded': 'When last heard, {names} alone held {count} acknowledged update. | When last heard, {names} alone held {count} acknowledged updates.',
   'store.conflicts': 'There are siblings to merge in {count} key. | There are siblings to merge in {count} keys.',
@@ -45,6 +49,12 @@ export const ENGLISH = {
   'margin.whole': '{agreeing} of {voters} voters agree; can lose {canLose}.',
   'margin.small': '{agreeing} of {voters} voters agree; none to spare, as built.',
   'margin.single': 'One voter, as built.',
+  'margin.standbys.whole': '{count} standby follows; can lose {canLose}. | {count} standbys follow; can lose {canLose}.',
+  'margin.standbys.needed': '{count} standby follows; none to spare, as built. | {count} standbys follow; none to spare, as built.',
+  'margin.standbys.none': 'It has no standby.',
+  'margin.standbys.unasked': 'It feeds {names}, whose address is not known. | It feeds {names}, whose addresses are not known.',
+  'margin.failover.manual': 'Failover is manual.',
+  'margin.failover.paused': 'Automatic failover is paused.',
   'margin.more': '{troubleKey}; can lose {canLose} more.',
   'margin.none': '{troubleKey}; losing one more stops writes.',
   'margin.lost': '{troubleKey}.',
@@ -163,6 +173,10 @@ export const ENGLISH = {
   'issue.host-clock.behind': 'The clock of {name} is {offMs} behind this one; the limit is {limitMs}.',
   'issue.misbehaviour': '{name} broke the protocol, according to {by}. {text}',
   'issue.engine-alarm': '{name} raises the alarm {alarm}: {text}',
+  'issue.two-primaries.alike': '{names} each take writes as primary. Their data drifts apart.',
+  'issue.two-primaries.one-old': '{names} each take writes as primary. {name} is still in {fenceKey} {fence}, which {fenceKey} {later} has replaced.',
+  'issue.standby-astray.left-behind': '{name} is left behind in {fenceKey} {fence}; {leader} writes in {fenceKey} {later}.',
+  'issue.standby-astray.detached': '{name} gets nothing from the primary {leader}.',
 
   'cause.process-down': 'The process has ended, or does not listen at this address.',
   'cause.hangs-or-cut-off': 'The process hangs or is paused, or the network drops its packets.',
@@ -196,6 +210,11 @@ export const ENGLISH = {
   'cause.alarm.corrupt': 'A disk has changed the data of a member, or its data folder was replaced.',
   'cause.other-build': 'A member runs another version, or has another list of members.',
   'cause.engine-says': 'The engine itself reports it.',
+  'cause.standbys-missing': 'Replication is synchronous, and the standbys that must confirm are down or disconnected.',
+  'cause.primary-gone': 'The primary is down, hangs, or has become a standby.',
+  'cause.old-primary': 'A standby was promoted, and the old primary was not stopped or has started again.',
+  'cause.standby.left-behind': 'After a failover it still follows the old primary, or it holds writes that the new one lacks.',
+  'cause.standby.detached': 'It cannot reach the primary, is not allowed to replicate, or follows another server.',
 
   'advice.check-node': 'Look at the process and its log on its host; start it again if it has ended.',
   'advice.refill': 'Refill it from the others, in the Lab or with the command quorate cluster member refill.',
@@ -226,6 +245,12 @@ export const ENGLISH = {
   'advice.restore-votes': 'Bring a missing member back. With witnesses, a cluster can take more members out.',
   'advice.compare-members': 'Compare the versions of the members, and whom each of them lists.',
   'advice.see-engine': 'Follow the manual of the engine for this alarm.',
+  'advice.restore-standbys': 'Bring a standby back. Lower the number of synchronous standbys only if you accept the risk of loss.',
+  'advice.promote': 'Start the primary again. If it is lost, make sure that it stays down, then promote the standby that is furthest ahead.',
+  'advice.watch-failover': 'Wait for the failover. If none comes, check what decides on it, and whether a standby is fit to take over.',
+  'advice.stop-old-primary': 'Stop writes to the old primary at once. Keep a copy of its data, then make it a standby of the new one.',
+  'advice.standby.left-behind': 'Point it at the new primary. If it cannot follow, rewind it or copy it again.',
+  'advice.standby.detached': 'Read its log, and check which primary it is set to follow.',
 
   'event.leader-elected': '{leader} was elected leader in {fenceKey} {fence}.',
   'event.primary-named': '{leader} is primary in {fenceKey} {fence}.',
@@ -277,6 +302,14 @@ export function durationInWords(ms: number, units = UNITS): string {
   if (ms < 2 * 3_600_000) return `${Math.floor(ms / 60_000)} ${units.min}`
   if (ms < 48 * 3_600_000) return `${Math.floor(ms / 3_600_000)} ${units.h}`
   return `${Math.floor(ms / 86_400_000)} ${units.d}`
+}
+
+const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
+
+/** "812 B", "38.4 GiB". */
+export function bytesInWords(bytes: number): string {
+  const power = Math.min(BYTE_UNITS.length - 1, Math.max(0, Math.floor(Math.log2(bytes) / 10)))
+  return `${Math.round((bytes / 1_024 ** power) * 10) / 10} ${BYTE_UNITS[power] ?? ''}`
 }
 
 /** "11:36:48", in the time zone of the reader. */

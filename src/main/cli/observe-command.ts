@@ -1,6 +1,7 @@
 /** `quorate observe TARGET` */
 import { readFile } from 'node:fs/promises'
 import { Command } from 'commander'
+import { addressOf } from '../../contract/engines'
 import { fail, ok, type Result } from '../../core/base'
 import { KNOWN_ENGINES } from '../console/engines'
 import { EXIT_CODES_HELP } from './exit-codes'
@@ -39,7 +40,7 @@ async function readPassword(file: string | undefined, environment: NodeJS.Proces
   }
 }
 
-const ADDRESSES = KNOWN_ENGINES.map(({ id, tlsScheme }) => `${id}://host:port[,host:port…], ${tlsScheme}://… for TLS`).join(', ')
+const ADDRESSES = KNOWN_ENGINES.map((engine) => `${addressOf(engine, 'host:port[,host:port…]', false)}, ${addressOf(engine, '…', true)} for TLS`).join(', ')
 
 export function observeCommand(fallback: string, environment: NodeJS.ProcessEnv, watcher: () => Watcher, finish: Finish): Command {
   return new Command('observe').description('ask every member of a cluster once, and tell what each says and what follows')

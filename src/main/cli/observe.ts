@@ -1,9 +1,10 @@
 /** `quorate observe`: one round of observations, and what follows from them. */
-import type { Target } from '../../contract/engines'
+import { addressOf, type Target } from '../../contract/engines'
 import { ok, present, type Failure, type Result } from '../../core/base'
 import type { ClusterMoment } from '../../core/observation'
 import { asOf, DEFAULT_THRESHOLDS, derive, NOTHING_EARLIER, remember, type ClusterState } from '../../core/observe'
 import { type Engine, engineOf, loadTls, ObservedCluster, probe } from '../console/engines'
+import { engineLimits } from '../console/health'
 import { openNetwork, removeDeadTunnels, Tunnels } from '../ssh'
 import { reachConsole } from './console-here'
 import { EXIT, type ExitCode } from './exit-codes'
@@ -48,15 +49,13 @@ async function observeMembers(target: Target, timeoutMs: number, tunnels: Tunnel
   const tls = await loadTls(target.tls, Date.now())
   if (!tls.ok) return failed(tls.error)
   const cluster = new ObservedCluster({ clusterId: engine.id, engine, target, tls: tls.value, tunnels, withheld: null, nowMs: Date.now, timeoutMs })
-  const written = `${target.tls === null ? engine.id : engine.tlsScheme}://${target.endpoints.join(',')}`
+  const written = addressOf(engine, target.endpoints.join(','), target.tls !== null)
   // A round lasts as long as its slowest member: the words of the others are not stale for that.
-  const thresholds = { ...DEFAULT_THRESHOLDS, staleAfterMs: DEFAULT_THRESHOLDS.staleAfterMs + timeoutMs }
+  const thresholds = { ...DEFAULT_THRESHOLDS, ...engineLimits(engine.rules), staleAfterMs: DEFAULT_THRESHOLDS.staleAfterMs + timeoutMs }
   let earlier = NOTHING_EARLIER
   try {
     return await use(async () => {
-      await cluster.observeAll()
-      // Members that the first round told of are asked in a second one; who was asked already is asked again, so that all words are of one time.
-      if (cluster.expected.some((member) => !cluster.moment().observations.some((each) => each.nodeId === member.id))) await cluster.observeAll()
+      await cluster.discover()
       const identity = { target: written, id: cluster.membership.engineClusterId ?? 'unknown', name: written, engine: cluster.engine }
       const moment = cluster.moment()
       const derivation = derive(moment, Date.now(), thresholds, earlier)

@@ -1,7 +1,8 @@
 /** The documented JSON of `observe` (docs/json.md). A change that breaks a reader raises JSON_VERSION. */
 import { toPublicJson } from '../../core/base'
 import { isUnknown, type Claim, type ClusterMoment, type Fence, type GroupObservation, type Measured, type NodeObservation } from '../../core/observation'
-import { say, type ClusterDerivation, type ConfigurationDerivation, type GroupDerivation, type HealthIssue, type QuorumMargin, type StoreDerivation } from '../../core/observe'
+import type { ClusterDerivation, ConfigurationDerivation, GroupDerivation, HealthIssue, QuorumMargin, StoreDerivation } from '../../core/observe'
+import { inWords } from '../console/words'
 
 export const JSON_VERSION = 1
 
@@ -20,7 +21,7 @@ const measured = <Value, Shown>(value: Measured<Value>, show: (value: Value) => 
 const publicFence = ({ kind, value, label }: Fence) => ({ kind, value, ...(label === undefined ? {} : { label }) })
 
 function publicGroup(group: GroupObservation) {
-  const { groupId, role, leaderId, fence, members, log, peers, refill, rule = 'majority', route, purpose, store } = group
+  const { groupId, role, leaderId, fence, members, log, peers, refill, rule = 'majority', route, purpose, store, kind, failover, waitsFor } = group
   return {
     id: groupId, rule, role, leaderId,
     fence: measured(fence, publicFence),
@@ -28,7 +29,7 @@ function publicGroup(group: GroupObservation) {
     log: { firstAvailable: log.firstAvailable, last: log.last, persisted: log.persisted, committed: log.committed, applied: log.applied },
     peers: peers.map(({ id, stage, position, lag, flow }) => ({ id, stage, position, lag, flow })),
     ...(refill === undefined ? {} : { refill }),
-    ...(route && { route }), ...(purpose && { purpose }), ...(store && { store }),
+    ...(route && { route }), ...(purpose && { purpose }), ...(store && { store }), ...(kind && { kind }), ...(failover && { failover }), ...(waitsFor && { waitsFor }),
   }
 }
 
@@ -49,8 +50,8 @@ function publicIssue(issue: HealthIssue) {
   const { code, severity, nodeId, peerId, nodeIds, by, sentence, cause, advice, measure } = issue
   const { parameters } = sentence
   return {
-    code, severity, nodeId: nodeId ?? null, peerId: peerId ?? null, nodeIds: nodeIds ?? (nodeId === undefined ? [] : [nodeId]), by, text: say(sentence),
-    cause: say({ key: cause, parameters }), advice: say({ key: advice, parameters }), measure: measure ?? null,
+    code, severity, nodeId: nodeId ?? null, peerId: peerId ?? null, nodeIds: nodeIds ?? (nodeId === undefined ? [] : [nodeId]), by, text: inWords(sentence),
+    cause: inWords({ key: cause, parameters }), advice: inWords({ key: advice, parameters }), measure: measure ?? null,
   }
 }
 
@@ -64,7 +65,7 @@ const publicStore = ({ read, write, pairs, onOneDisk, conflicts, heldUp }: Store
 function publicWords({ state, sentence, leader, fence, margin, disagreements, lag, configuration, store }: Omit<GroupDerivation, 'state' | 'groupId'> & Pick<ClusterDerivation, 'state'>) {
   return {
     state,
-    sentence: say(sentence),
+    sentence: inWords(sentence),
     leaderId: claimed(leader),
     fence: measured(claimed(fence), publicFence),
     quorumMargin: publicMargin(margin),

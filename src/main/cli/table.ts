@@ -1,6 +1,7 @@
 /** One round of observations for a person at a terminal. */
 import { isUnknown, type ClusterMoment, type Measured, type NodeObservation, type Position } from '../../core/observation'
-import { durationInWords, say, type ClusterDerivation, type ConfigurationDerivation, type PairLag, type StoreDerivation, type TopologyNode } from '../../core/observe'
+import { durationInWords, type ClusterDerivation, type ConfigurationDerivation, type PairLag, type StoreDerivation, type TopologyNode } from '../../core/observe'
+import { inWords } from '../console/words'
 import { printable } from './outcome'
 import type { ClusterIdentity } from './public-json'
 
@@ -32,7 +33,7 @@ function rowOf(observation: NodeObservation, node: TopologyNode | undefined, nam
   if (reachability !== 'ok' || group === undefined) return [name, source.endpoint, reachability, ...HEADINGS.slice(3).map(() => UNKNOWN)]
   const role = group.refill !== undefined ? 'refilling' : node?.role === 'witness' ? node.role : (node?.place ?? show(group.role, String))
   const ofLog = [
-    show(group.leaderId, (id) => (id === null ? 'none' : nameOf(id))), show(group.fence, ({ kind, value, label }) => `${say({ key: `fence.${kind}`, parameters: {} })} ${label ?? value.toString()}`),
+    show(group.leaderId, (id) => (id === null ? 'none' : nameOf(id))), show(group.fence, ({ kind, value, label }) => `${inWords({ key: `fence.${kind}`, parameters: {} })} ${label ?? value.toString()}`),
     position(group.log.committed), position(group.log.applied),
   ]
   const hasLog = group.store === undefined && group.purpose === undefined
@@ -72,8 +73,8 @@ export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment
   const names = new Map([...moment.expected,
     ...moment.observations.map((each) => ({ id: each.nodeId, name: each.name }))].map(({ id, name }) => [id, name]))
   const nameOf = (id: string): string => names.get(id) ?? id
-  const lines = [`${cluster.name} (${cluster.engine})`, say(derivation.sentence), '']
-  if (derivation.groups.length > 0) lines.push('Groups', ...derivation.groups.map(({ groupId, sentence }) => `  ${groupId}: ${say(sentence)}`), '')
+  const lines = [`${cluster.name} (${cluster.engine})`, inWords(derivation.sentence), '']
+  if (derivation.groups.length > 0) lines.push('Groups', ...derivation.groups.map(({ groupId, sentence }) => `  ${groupId}: ${inWords(sentence)}`), '')
   const byName = [...moment.observations].sort((a, b) => (a.name < b.name ? -1 : 1))
   lines.push(columns([HEADINGS, ...byName.map((each) => rowOf(each, derivation.topology.nodes.find(({ id }) => id === each.nodeId), nameOf))]))
   const silent = byName.filter((each) => each.reason !== undefined)
@@ -89,6 +90,6 @@ export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment
       lines.push(`  ${about}: ${views.map(({ value, nodeIds }) => `${nameOf(value)} (${nodeIds.map(nameOf).join(', ')})`).join(' · ')}`)
     }
   }
-  if (derivation.issues.length > 0) lines.push('', 'Issues', ...derivation.issues.map((issue) => `  ${issue.severity}: ${say(issue.sentence)}`))
+  if (derivation.issues.length > 0) lines.push('', 'Issues', ...derivation.issues.map((issue) => `  ${issue.severity}: ${inWords(issue.sentence)}`))
   return printable(lines.join('\n'))
 }

@@ -1,6 +1,6 @@
 /** What `observe` is pointed at. */
 import * as v from 'valibot'
-import { endpointSchema, targetSchema, type EngineDescription, type Target } from '../../contract/engines'
+import { addressOf, endpointSchema, targetSchema, type EngineDescription, type Target } from '../../contract/engines'
 import { fail, ok, type Result } from '../../core/base'
 import { KNOWN_ENGINES } from '../console/engines'
 
@@ -25,7 +25,7 @@ const exampleOf = ({ id, defaultPort: port }: EngineDescription): string => `For
 const EXAMPLE = KNOWN_ENGINES.slice(0, 1).map(exampleOf).join('')
 
 /** The address in place of an HTTP one. */
-const asEngines = (secure: boolean, rest: string): string => KNOWN_ENGINES.map(({ id, tlsScheme }) => `${secure ? tlsScheme : id}://${rest}`).join(' or ')
+const asEngines = (secure: boolean, rest: string): string => KNOWN_ENGINES.map((engine) => addressOf(engine, rest, secure)).join(' or ')
 
 const withPort = (endpoint: string, port: number): string => (/^(\[[^\]]*\]|[^:]*)$/.test(endpoint) ? `${endpoint}:${String(port)}` : endpoint)
 
@@ -39,18 +39,18 @@ export function parseTarget(text: string, options: TargetOptions): Result<Observ
     return ok({ kind: 'named', name: text.trim() })
   }
   const scheme = (match[1] ?? '').toLowerCase()
-  const engine = KNOWN_ENGINES.find(({ id, tlsScheme }) => scheme === id || scheme === tlsScheme)
+  const engine = KNOWN_ENGINES.find(({ id, tls }) => scheme === id || ('scheme' in tls && scheme === tls.scheme))
   if (engine === undefined) return usage(`Quorate knows no ${scheme}:// addresses.`, /^https?$/.test(scheme) ? `Write ${asEngines(scheme === 'https', match[2] ?? '')}` : EXAMPLE)
   const rest = (match[2] ?? '').replace(/\/$/, '')
   if (rest.includes('@')) return usage('User and password do not belong in the target, where others can read them.',
     'Use --user with --password-file or QUORATE_PASSWORD.')
-  return addressOf(engine, scheme === engine.tlsScheme, rest, options)
+  return targetAt(engine, scheme !== engine.id, rest, options)
 }
 
-function addressOf(engine: EngineDescription, secure: boolean, hosts: string, options: TargetOptions): Result<ObserveTarget, 'usage'> {
+function targetAt(engine: EngineDescription, secure: boolean, hosts: string, options: TargetOptions): Result<ObserveTarget, 'usage'> {
   const { ca, cert, key, serverName, user, password, via, sshConfig } = options
   const certificates = [ca, cert, key, serverName].some((each) => each !== undefined)
-  if (!secure && certificates) return usage(`Certificates are given, but the target is ${engine.id}:// without TLS.`, `Write ${engine.tlsScheme}://${hosts}`)
+  if (!secure && certificates) return usage(`Certificates are given, but the target is ${engine.id}:// without TLS.`, `Write ${addressOf(engine, hosts, true)}`)
   if ((cert === undefined) !== (key === undefined)) return usage('--cert and --key belong together.', 'Give both, or neither.')
   if (user !== undefined && password === undefined) return usage(`There is no password for ${user}.`,
     'Give --password-file FILE, or set QUORATE_PASSWORD.')

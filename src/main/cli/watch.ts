@@ -2,7 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Failure, Result } from '../../core/base'
 import type { ClusterMoment } from '../../core/observation'
-import { say, timeInWords, type ClusterDerivation } from '../../core/observe'
+import { timeInWords, type ClusterDerivation } from '../../core/observe'
+import { inWords } from '../console/words'
 import { EXIT } from './exit-codes'
 import { exitCodeOf, failed, printable, type Outcome } from './outcome'
 import { observationJson, type ClusterIdentity } from './public-json'
@@ -30,7 +31,7 @@ const gistOf = ({ state, need, margin, sentence }: ClusterDerivation): string =>
   JSON.stringify([state, need, margin.voters, margin.answering, ...(sentence.rest ?? [sentence]).map(({ key, parameters }) => [key, Object.values(parameters).filter((each) => typeof each === 'string')])])
 
 const lineOf = ({ cluster, moment, derivation }: Observed, isJson: boolean): string =>
-  (isJson ? observationJson(cluster, moment, derivation, 0) : `${timeInWords(derivation.atMs)} ${printable(say(derivation.sentence)).replaceAll('\n', ' ')}`)
+  (isJson ? observationJson(cluster, moment, derivation, 0) : `${timeInWords(derivation.atMs)} ${printable(inWords(derivation.sentence)).replaceAll('\n', ' ')}`)
 
 /** Goes on while members are away. Ends when it is stopped, the first look is rejected, or the console is gone. */
 export async function watch(look: Look, isJson: boolean, { out, stop }: Watcher): Promise<Outcome> {

@@ -20,8 +20,9 @@ import { Health, Receivers, type AlertPersistence, type AlertTransition, type Ke
 import { historyHandlers, openHistory, type History } from './history'
 import { Incidents, startingIn, type Scene } from './incidents'
 import type { Settled } from './live'
-import { notificationText } from './notification'
+import { notificationText } from './words'
 import type { ConsoleOptions } from './options'
+import { ENGINES } from './engines/table'
 import type { Notices } from './system'
 
 export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thresholds'> {
@@ -69,6 +70,7 @@ export class Recorder {
       alerts: this.history?.alerts ?? NOT_KEPT,
       kept: given.kept,
       isKnown: (clusterId) => given.cluster(clusterId) !== null,
+      engineRules: (clusterId) => ENGINES.flatMap(({ id, rules }) => (clusterId === null || given.cluster(clusterId)?.kind === id ? rules : [])),
       nowMs: given.options.nowMs,
       isPaused: (clusterId) => given.cluster(clusterId)?.paused ?? true,
       onTransition: (alert, kind) => this.event(alertEvent(alert, kind, given.options.nowMs())),

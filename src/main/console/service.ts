@@ -20,7 +20,7 @@ import { clusterHandlers } from './cluster-handlers'
 import { conflictHandlers } from './conflicts'
 import { openCommandSocket, type CommandSocket } from './command-socket'
 import { BRIEF_HOLDER, openDataDirectory, openDocument, UnreadableFile, type DataDirectory, type DataDirectoryCode } from './data-directory'
-import { Engines } from './engines'
+import { engineOf, Engines } from './engines'
 import { consoleEvent, endedEvent, GAP_TOLD_FROM_MS, operationEvents } from './events'
 import { hostHandlers } from './host-handlers'
 import { takeUpNotices } from './left-notices'
@@ -240,7 +240,8 @@ export class ConsoleService {
   }
 
   private thresholds(clusterId: string): Thresholds {
-    return this.recorder.health.thresholds(clusterId, thresholdsFor(this.settings.get().pollIntervalMs))
+    const { intervalMsMin = 0 } = engineOf({ engine: this.registry.get(clusterId)?.kind ?? '' }) ?? {}
+    return this.recorder.health.thresholds(clusterId, thresholdsFor(Math.max(intervalMsMin, this.settings.get().pollIntervalMs)))
   }
 
   private openSandbox(): Sandbox {

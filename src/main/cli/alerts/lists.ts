@@ -1,11 +1,11 @@
 /** `quorate incidents`, `quorate alerts` and `quorate events`: what was recorded, newest first. */
 import type { Command } from 'commander'
-import { CONSOLE_SENTENCES } from '../../../contract/console-sentences'
 import { membersOf, type AlertState } from '../../../contract/health'
 import type { RecordedEvent } from '../../../contract/history'
 import { INCIDENTS_LISTED_MAX } from '../../../contract/incidents'
 import { ok, type Result } from '../../../core/base'
-import { durationInWords, say, type Sentence } from '../../../core/observe'
+import { durationInWords } from '../../../core/observe'
+import { inWords } from '../../console/words'
 import { EXIT_CODES_HELP } from '../exit-codes'
 import type { Finish } from '../fault-command'
 import type { Outcome } from '../outcome'
@@ -31,15 +31,14 @@ interface List {
 }
 type Read = (records: Records, fromMs: number) => Promise<Result<List>>
 
-const words = (sentence: Sentence): string => say(sentence, CONSOLE_SENTENCES)
-const wordsOfKey = (key: string): string => words({ key, parameters: {} })
+const wordsOfKey = (key: string): string => inWords({ key, parameters: {} })
 
 const incidents: Read = async ({ client, clusterId, nameOf }, fromMs) => {
   const listed = await client.call('incidents.list', { clusterId, fromMs, toMs: null, limit: INCIDENTS_LISTED_MAX })
   if (!listed.ok) return listed
   const entries = listed.value.map((incident) => ({
-    ...incident, cluster: nameOf(incident.clusterId), what: incident.what.map(words).join(' '), likelyCause: wordsOfKey(incident.likelyCause), advice: wordsOfKey(incident.advice),
-    parts: incident.parts.map((part) => ({ ...part, sentence: words(part.sentence) })),
+    ...incident, cluster: nameOf(incident.clusterId), what: incident.what.map(inWords).join(' '), likelyCause: wordsOfKey(incident.likelyCause), advice: wordsOfKey(incident.advice),
+    parts: incident.parts.map((part) => ({ ...part, sentence: inWords(part.sentence) })),
   }))
   const rows = entries.map(({ sinceMs, untilMs, isSilenced, cluster, what }) =>
     [localTime(sinceMs), cluster ?? '', untilMs !== null ? durationInWords(untilMs - sinceMs) : isSilenced ? 'open, silenced' : 'open', what])
@@ -50,7 +49,7 @@ function publicAlert(alert: AlertState, cluster: string | null) {
   const { id, clusterId, code, severity, phase, nodeId, peerId, sinceMs, firedAtMs, resolvedAtMs, by, acknowledged, silencedUntilMs } = alert
   return {
     id, clusterId, cluster, code, severity, phase, nodeId, peerId, members: membersOf(alert), sinceMs, firedAtMs, resolvedAtMs, by,
-    sentence: words(alert.sentence), cause: wordsOfKey(alert.cause), advice: wordsOfKey(alert.advice), acknowledged, silencedUntilMs,
+    sentence: inWords(alert.sentence), cause: wordsOfKey(alert.cause), advice: wordsOfKey(alert.advice), acknowledged, silencedUntilMs,
   }
 }
 
@@ -76,7 +75,7 @@ const events: Read = async ({ client, clusterId, nameOf }, fromMs) => {
     found.push(...page.value.events)
     truncated = page.value.more
   }
-  const entries = found.map((event) => ({ ...event, cluster: nameOf(event.clusterId), sentence: (OF_ALERT.get(event.kind) ?? '') + words(event.sentence) }))
+  const entries = found.map((event) => ({ ...event, cluster: nameOf(event.clusterId), sentence: (OF_ALERT.get(event.kind) ?? '') + inWords(event.sentence) }))
   const rows = entries.map(({ atMs, cluster, severity, kind, sentence }) => [localTime(atMs), cluster ?? '-', severity, kind, sentence])
   return ok({ headings: ['TIME', 'CLUSTER', 'SEVERITY', 'KIND', 'WHAT'], rows, entries, truncated })
 }

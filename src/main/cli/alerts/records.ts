@@ -4,9 +4,8 @@ import { tmpdir } from 'node:os'
 import path from 'node:path'
 import { Command } from 'commander'
 import type { ClusterInfo } from '../../../contract/clusters'
-import { CONSOLE_SENTENCES } from '../../../contract/console-sentences'
 import { fail, ok, type Result } from '../../../core/base'
-import { say } from '../../../core/observe'
+import { inWords } from '../../console/words'
 import type { ConsoleClient } from '../../../wire/client'
 import { reachRecords } from '../console-here'
 import { EXIT } from '../exit-codes'
@@ -50,7 +49,7 @@ async function inFolder(folder: string, cluster: string | undefined, work: Work,
     const result = chosen.ok ? await work({ client, isLive, warn, clusterId: chosen.value, nameOf: (clusterId) => listed.value.find(({ id }) => id === clusterId)?.name ?? clusterId }) : chosen
     // Afterwards: damage may show only when the history is read.
     const status = await client.call('system.status', {}, { timeoutMs: ANSWER_TIMEOUT_MS })
-    for (const { severity, sentence } of status.ok ? status.value.notices : []) if (severity !== 'info') warn(say(sentence, CONSOLE_SENTENCES))
+    for (const { severity, sentence } of status.ok ? status.value.notices : []) if (severity !== 'info') warn(inWords(sentence))
     return result
   } finally {
     await release()

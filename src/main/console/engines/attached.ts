@@ -20,6 +20,7 @@ export class Attached {
   #secrets: SecretTexts | null
   #observed: ObservedCluster
   #certificatesReadMs: number
+  #askedAtMs = -Infinity
   #closed = false
 
   /** `secrets` null: they were not kept, and nothing is asked until they are given again. */
@@ -59,6 +60,13 @@ export class Attached {
     if (kinds.every((kind) => kind === 'none')) return 'none'
     if (this.#secrets === null) return 'missing'
     return kinds.includes('memory') ? 'memory' : 'kept'
+  }
+
+  /** True, and counted as a round, if the engine bears another one now. */
+  beginsRound(): boolean {
+    if (performance.now() - this.#askedAtMs < (this.engine.intervalMsMin ?? 0)) return false
+    this.#askedAtMs = performance.now()
+    return true
   }
 
   /** Takes note of the engine's version once it is heard. */
@@ -101,7 +109,7 @@ export class Attached {
   #remember(membership: Membership): void {
     this.#record = { ...this.#record, membership }
     this.#ports.clusters.add(this.#info, this.#record)
-    this.#ports.onExpected(this.#info.id, expectedOf(membership))
+    this.#ports.onExpected(this.#info.id, expectedOf(membership, this.engine.forgetsMembers))
   }
 }
 

@@ -6,18 +6,20 @@ import type { EngineDescription, ProbeStep, Target } from '../../../contract/eng
 import type { NodeObservation } from '../../../core/observation'
 import type { KnownMember } from './membership'
 import type { TlsMaterial } from './pem'
-import type { Tunnel } from './ports'
+import type { Tunnel, Tunnels } from './ports'
 import type { Trouble } from './trouble'
 
 /** What the console knows of an observation, and the member that answers does not. */
 export type About = Pick<NodeObservation, 'clusterId' | 'nodeId' | 'name' | 'atMs' | 'source'>
 
 export interface Answer {
-  /** The engine's own id of the cluster that the member belongs to. */
+  /** The engine's own id of the cluster that the member belongs to; any constant if the engine has none. */
   readonly clusterId: string
   readonly memberId: string
   /** The members as this one knows them; null if it does not tell. */
   readonly members: readonly KnownMember[] | null
+  /** Endpoints at which further members may answer. Each is tried, and shown only once a member of this cluster has answered there. */
+  readonly hints?: readonly string[]
   readonly said: Omit<NodeObservation, keyof About>
 }
 export type AskOutcome = { readonly ok: true; readonly answer: Answer } | { readonly ok: false; readonly trouble: Trouble }
@@ -28,24 +30,36 @@ export interface Access {
   readonly auth: Target['auth']
   /** Null: the member is connected to from here. */
   readonly tunnel: Tunnel | null
+  /** Opens ways to further ports of the member's host. */
+  readonly tunnels?: Tunnels
+  readonly options?: Target['options']
 }
 
 /** A connection to one member, at its own endpoint. */
 export interface Member {
-  /** Never throws. */
-  ask(timeoutMs: number): Promise<AskOutcome>
+  /** Never throws. `known` are the members so far, each with every address at which it was found. */
+  ask(timeoutMs: number, known: readonly KnownMember[]): Promise<AskOutcome>
   close(): void
 }
 
-/** Who answered an HTTP request. `silent`: nobody did, as at a port that speaks something else. */
+/** Who answered the greeting. `silent`: nobody did, as at a port that speaks something else. */
 export type Greeting =
   | { readonly kind: 'expected' | 'expects-tls' | 'silent' }
   | { readonly kind: 'http' | 'other'; readonly what: string }
 
 /** What a port is expected to be, and how it is recognised. */
 export interface Expected extends EngineDescription {
-  /** A path that members answer without authentication, and what the answer says if it is this engine. */
-  readonly greeting: { readonly path: string; readonly pattern: RegExp }
+  /**
+   * What members answer without authentication, and what the answer says if it is this engine. It is a `path` to ask for over HTTP, or bytes to `send`
+   * as Latin-1: none if the member speaks first.
+   */
+  readonly greeting: ({ readonly path: string } | { readonly send: string }) & { readonly pattern: RegExp }
+  /** A connection begins in plain text, and the driver turns it into TLS. */
+  readonly startsPlain?: true
+  /** The engine has no agreed list of members, or drops the dead from it. So members stay known until the user removes them. */
+  readonly forgetsMembers?: true
+  /** Members are asked at most this often, whatever the settings say. */
+  readonly intervalMsMin?: number
 }
 
 export interface Engine extends Expected {

@@ -35,7 +35,7 @@ const nameTaken = (name: string) => fail('name-taken', `A cluster is called ${na
 
 /**
  * Two attachments are of one cluster if the engine's own id of it is the same and they share an address. The id alone does not
- * tell: etcd makes it from names and peer URLs, which two clusters may well have in common. Behind another host the same address is another machine's.
+ * tell: some engines have none, and others make it from names that two clusters may well have in common. Behind another host the same address is another machine's.
  */
 function sharesCluster({ target, membership }: EngineRecord, { via }: Target, engineClusterId: string | null, addresses: readonly string[]): boolean {
   if (membership.engineClusterId !== engineClusterId || target.via !== via) return false
@@ -69,6 +69,18 @@ export class Engines {
       return attached
     },
     'engines.authenticate': ({ clusterId, target }) => this.#authenticate(clusterId, target),
+    'engines.forget': async ({ clusterId, nodeId }) => {
+      const attached = this.#attached.get(clusterId)
+      if (attached === undefined) return notFound(clusterId)
+      const { engine, observed } = attached
+      const member = observed.expected.find(({ id }) => id === nodeId)
+      if (member === undefined) return fail('not-found', 'The cluster has no such member.', 'It may have been removed already.')
+      const hint = `Remove it with the tools of ${engine.name} first.`
+      if (engine.forgetsMembers !== true) return fail('still-a-member', `${engine.name} itself says who its members are.`, hint)
+      if (observed.expected.length === 1) return fail('still-a-member', `${member.name} is the last member.`, 'Detach the cluster instead.')
+      const keeper = observed.forget(nodeId)
+      return keeper === null ? ok(null) : fail('still-a-member', keeper === member.name ? `${keeper} still answers.` : `${keeper} still names ${member.name} as a member.`, hint)
+    },
     'engines.detach': async ({ clusterId }) => {
       const attached = this.#attached.get(clusterId)
       if (attached === undefined) return notFound(clusterId)
@@ -127,9 +139,10 @@ export class Engines {
 
   /** Asks every member of every cluster what it says. */
   ask(): void {
-    for (const [clusterId, { info }] of this.#attached) {
+    for (const [clusterId, attached] of this.#attached) {
+      if (!attached.beginsRound()) continue
       this.observeAll(clusterId).catch((error: unknown) => {
-        this.#ports.log.error(`Observing ${info.name} stopped: ${error instanceof Error ? error.message : String(error)}`)
+        this.#ports.log.error(`Observing ${attached.info.name} stopped: ${error instanceof Error ? error.message : String(error)}`)
       })
     }
   }
@@ -188,7 +201,8 @@ export class Engines {
     }
     this.#add(attached)
     this.#ports.onAttached(info)
-    await this.observeAll(info.id)
+    await attached.observed.discover()
+    if (this.#attached.get(info.id) === attached) attached.noteVersion()
     return ok(attached.info)
   }
 

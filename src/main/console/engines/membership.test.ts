@@ -6,7 +6,7 @@ const member = (id: string, more: Partial<KnownMember> = {}): KnownMember => ({ 
 const abc = [member('a'), member('b'), member('c')]
 const says = (memberId: string, members: readonly KnownMember[] | null, endpoint = `${memberId}.example:2379`): Heard => ({ endpoint,
   clusterId: 'cafe', memberId, members })
-const after = (start: Membership, ...answers: Heard[]): Membership => answers.reduce(afterAnswer, start)
+const after = (start: Membership, ...answers: Heard[]): Membership => answers.reduce((known, answer) => afterAnswer(known, answer), start)
 const ids = (membership: Membership): string[] => expectedOf(membership).map((each) => each.id)
 
 describe('before anybody answers', () => {

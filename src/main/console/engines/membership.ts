@@ -1,6 +1,7 @@
 /**
  * Which members a cluster is expected to have, and at which endpoint each is asked. Pure. Engines forget the dead and each
- * member knows only its own member list; this remembers them, and lets a member go only on a majority's word.
+ * member knows only its own member list; this remembers them, and lets a member go only on a majority's word, or on the user's if the
+ * engine has no agreed list.
  */
 import type { ExpectedMember } from '../../../core/observation'
 import { MEMBERS_MAX, REMOVED_MAX } from './limits'
@@ -36,10 +37,16 @@ export interface Place {
 }
 
 const NODE_ID_CHARACTERS_MAX = 64
-const endpointId = (endpoint: string): string => endpoint.slice(-NODE_ID_CHARACTERS_MAX)
+const ADDRESSES_MAX = 8
+export const endpointId = (endpoint: string): string => endpoint.slice(-NODE_ID_CHARACTERS_MAX)
 
-const canonical = (endpoint: string): string => endpoint.toLowerCase().replace(/^(localhost|\[::1\]):/, '127.0.0.1:')
+export const canonical = (endpoint: string): string => endpoint.toLowerCase().replace(/^(localhost|\[::1\]):/, '127.0.0.1:')
 const sameAddress = (a: string, b: string): boolean => canonical(a) === canonical(b)
+
+export const endpointAt = (host: string, port: number | string): string => `${host.includes(':') && !host.startsWith('[') ? `[${host}]` : host}:${port}`
+
+/** The member that another one means by this host:port. */
+export const memberAt = (known: readonly KnownMember[], endpoint: string): KnownMember | undefined => known.find(({ addresses }) => addresses.some((each) => sameAddress(each, endpoint)))
 
 export const newMembership = (given: readonly string[]): Membership => ({
   engineClusterId: null, given: [...new Set(given)], members: [], answeredAt: {}, lists: {}, removed: [],
@@ -66,17 +73,21 @@ export function targetsOf(membership: Membership): readonly Place[] {
   return [...members, ...strangers].slice(0, MEMBERS_MAX)
 }
 
-/**
- * The members that must be shown. Before any member list is known, the endpoints given; afterwards the members: an endpoint that is
- * nobody's known address is asked on, but is not counted as one more voter.
- */
+/** The members, each with the user's endpoints at which it answered. */
+export const knownIn = ({ members, given, answeredAt }: Membership): readonly KnownMember[] =>
+  members.map((member) => ({ ...member, addresses: [...given.filter((endpoint) => answeredAt[endpoint] === member.id), ...member.addresses] }))
+
 /** Engines list members by id. People look for n2 before n10. */
 const BY_NAME = new Intl.Collator('en', { numeric: true })
 
-export function expectedOf(membership: Membership): readonly ExpectedMember[] {
+/**
+ * The members that must be shown. Before any member list is known, the endpoints given; afterwards the members: an endpoint that is
+ * nobody's known address is asked on, but is not counted as one more voter. If the engine forgets members, the user's list counts as well.
+ */
+export function expectedOf(membership: Membership, forgetsMembers = false): readonly ExpectedMember[] {
   const voterOf = new Map(membership.members.map((member) => [member.id, member.voter]))
   return targetsOf(membership)
-    .filter((target) => target.memberId !== null || membership.members.length === 0)
+    .filter((target) => forgetsMembers || target.memberId !== null || membership.members.length === 0)
     .sort((one, other) => BY_NAME.compare(one.name, other.name))
     .map((target) => ({
       id: target.nodeId, name: target.name, endpoint: target.endpoint,
@@ -126,8 +137,30 @@ function withList(membership: Membership, teller: string, told: readonly KnownMe
   }
 }
 
+/** Adds what a member tells, and drops nobody. A member's own word decides on its name, and the endpoint at which it answered is tried first. */
+function withAdded(membership: Membership, { memberId, endpoint, members: told }: Heard): Membership {
+  const members = new Map(membership.members.map((member) => [member.id, member]))
+  const add = ({ id, name, addresses, voter }: KnownMember, isOwnWord: boolean): void => {
+    const before = members.get(id)
+    if (before === undefined && members.size >= MEMBERS_MAX) return
+    const all = [...new Set([...(before?.addresses ?? []), ...addresses])].slice(0, ADDRESSES_MAX)
+    members.set(id, before === undefined || isOwnWord ? { id, name, voter, addresses: all } : { ...before, addresses: all })
+  }
+  const own = told?.find(({ id }) => id === memberId) ?? members.get(memberId) ?? { id: memberId, name: '', addresses: [], voter: true }
+  add({ ...own, addresses: membership.given.includes(endpoint) ? own.addresses : [endpoint, ...own.addresses] }, true)
+  for (const member of told ?? []) add(member, false)
+  return { ...membership, members: [...members.values()] }
+}
+
+/** Without a member that the user has removed, and without the endpoints that were given for it. */
+export function without(membership: Membership, nodeId: string): Membership {
+  const endpoint = targetsOf(membership).find((each) => each.nodeId === nodeId)?.endpoint
+  const given = membership.given.filter((each) => (membership.answeredAt[each] ?? (each === endpoint ? nodeId : '')) !== nodeId)
+  return { ...membership, given, members: membership.members.filter(({ id }) => id !== nodeId), answeredAt: Object.fromEntries(Object.entries(membership.answeredAt).filter(([, id]) => id !== nodeId)) }
+}
+
 /** What is known after one member answered. The very same object where nothing changed. */
-export function afterAnswer(membership: Membership, answer: Heard): Membership {
+export function afterAnswer(membership: Membership, answer: Heard, forgetsMembers = false): Membership {
   const isGiven = membership.given.includes(answer.endpoint)
   const located: Membership = {
     ...membership,
@@ -135,6 +168,6 @@ export function afterAnswer(membership: Membership, answer: Heard): Membership {
     answeredAt: isGiven ? { ...membership.answeredAt, [answer.endpoint]: answer.memberId } : membership.answeredAt,
   }
   const unheard = answer.members === null || membership.removed.includes(answer.memberId)
-  const next = unheard ? located : withList(located, answer.memberId, answer.members ?? [])
+  const next = forgetsMembers ? withAdded(located, answer) : unheard ? located : withList(located, answer.memberId, answer.members ?? [])
   return JSON.stringify(next) === JSON.stringify(membership) ? membership : next
 }

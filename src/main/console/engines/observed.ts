@@ -1,9 +1,10 @@
 /** A cluster that others run: every member is asked on its own, and what each says is passed on as it arrives. */
-import type { Target } from '../../../contract/engines'
+import * as v from 'valibot'
+import { endpointSchema, type Target } from '../../../contract/engines'
 import { silentObservation, type ClusterMoment, type ExpectedMember, type NodeObservation } from '../../../core/observation'
-import type { About, AskOutcome, Engine, Member } from './engine'
-import { OBSERVE_TIMEOUT_MS } from './limits'
-import { afterAnswer, expectedOf, newMembership, targetsOf, type Heard, type Membership, type Place } from './membership'
+import type { About, Answer, AskOutcome, Engine, Member } from './engine'
+import { DISCOVERY_ROUNDS_MAX, HINT_RETRY_MS, MEMBERS_MAX, OBSERVE_TIMEOUT_MS } from './limits'
+import { afterAnswer, canonical, endpointId, expectedOf, knownIn, memberAt, newMembership, targetsOf, without, type Membership, type Place } from './membership'
 import type { TlsMaterial } from './pem'
 import type { Tunnels } from './ports'
 import { connectMember } from './through'
@@ -30,6 +31,10 @@ export class ObservedCluster {
   readonly #members = new Map<string, Member>()
   readonly #asking = new Map<string, Promise<NodeObservation>>()
   readonly #latest = new Map<string, NodeObservation>()
+  /** By member: whom it named in its last answer, and where it hinted that others may be. */
+  readonly #named = new Map<string, Pick<Answer, 'members' | 'hints'>>()
+  /** When each hint was last followed. */
+  readonly #hintTriedAtMs = new Map<string, number>()
   #membership: Membership
   #closed = false
 
@@ -47,7 +52,7 @@ export class ObservedCluster {
   }
 
   get expected(): readonly ExpectedMember[] {
-    return expectedOf(this.#membership)
+    return expectedOf(this.#membership, this.#options.engine.forgetsMembers)
   }
 
   /** With its version once a member has told it. */
@@ -65,17 +70,43 @@ export class ObservedCluster {
 
   /** One round. A member that is still being asked is waited for, not asked again. */
   async observeAll(): Promise<readonly NodeObservation[]> {
-    const targets = targetsOf(this.#membership)
+    const targets = [...targetsOf(this.#membership), ...this.#dueHints()]
     this.#forgetUnused(targets)
     const told = await Promise.all(targets.map((target) => this.#observe(target)))
     const byNode = new Map(told.map((observation) => [observation.nodeId, observation]))
     return this.expected.map((member) => byNode.get(member.id)).filter((each) => each !== undefined)
   }
 
+  /** Rounds until all members were asked that others tell of. Who was asked already is asked again, so that all words are of one time. */
+  async discover(): Promise<void> {
+    for (let round = 0; round < DISCOVERY_ROUNDS_MAX; round += 1) {
+      const before = this.#membership
+      await this.observeAll()
+      // Without an agreed list, a member's words for the others depend on who is known.
+      const hasNews = this.#options.engine.forgetsMembers === true && this.#membership !== before
+      if (!hasNews && this.#dueHints().length === 0 && this.expected.every(({ id }) => this.#latest.has(id))) return
+    }
+  }
+
+  /** Takes a member off the list. Returns the name of a member that still has it, itself included; null if it was taken off. */
+  forget(nodeId: string): string | null {
+    const keeper = [...this.#latest.values()].find((each) => each.reachability === 'ok' && (each.nodeId === nodeId || this.#named.get(each.nodeId)?.members?.some(({ id }) => id === nodeId)))
+    if (keeper === undefined) this.#keep(without(this.#membership, nodeId))
+    return keeper?.name ?? null
+  }
+
   close(): void {
     this.#closed = true
     for (const member of this.#members.values()) member.close()
     this.#members.clear()
+  }
+
+  #dueHints(): Place[] {
+    const hinted = new Set([...this.#named.values()].flatMap(({ hints = [] }) => hints).slice(0, MEMBERS_MAX))
+    for (const endpoint of this.#hintTriedAtMs.keys()) if (!hinted.has(endpoint)) this.#hintTriedAtMs.delete(endpoint)
+    const isNew = (endpoint: string): boolean => memberAt(knownIn(this.#membership), endpoint) === undefined && !this.#membership.given.map(canonical).includes(canonical(endpoint))
+    const isDue = (endpoint: string): boolean => this.#asking.has(endpointId(endpoint)) || this.#options.nowMs() - (this.#hintTriedAtMs.get(endpoint) ?? -Infinity) >= HINT_RETRY_MS
+    return [...hinted].filter((endpoint) => isNew(endpoint) && isDue(endpoint) && v.is(endpointSchema, endpoint)).map((endpoint) => ({ nodeId: endpointId(endpoint), name: endpoint, endpoint, memberId: null }))
   }
 
   #observe(target: Place): Promise<NodeObservation> {
@@ -88,6 +119,7 @@ export class ObservedCluster {
 
   async #ask(target: Place): Promise<NodeObservation> {
     const { withheld, timeoutMs = OBSERVE_TIMEOUT_MS } = this.#options
+    if (target.memberId === null) this.#hintTriedAtMs.set(target.endpoint, this.#options.nowMs())
     const outcome: AskOutcome = withheld === null ? await this.#askAt(target, timeoutMs) : { ok: false, trouble: withheld }
     const observation = this.#observationOf(outcome.ok ? target : this.#whose(target), outcome)
     // A stranger that does not answer stands for a member only as long as no member is known.
@@ -110,7 +142,7 @@ export class ObservedCluster {
       return { ok: false, trouble: trouble('unreachable', 'unknown', 'dns', `${target.name} advertises no address.`,
         'The member has not joined yet, or listens on a UNIX socket only.') }
     }
-    return this.#memberAt(target.endpoint).ask(timeoutMs)
+    return this.#memberAt(target.endpoint).ask(timeoutMs, knownIn(this.#membership))
   }
 
   #observationOf(target: Place, outcome: AskOutcome): NodeObservation {
@@ -119,7 +151,7 @@ export class ObservedCluster {
       source: { endpoint: target.endpoint, path: this.#options.tunnels === null ? 'direct' : 'ssh' },
     }
     if (!outcome.ok) return silentObservation(about, outcome.trouble.reachability, `${outcome.trouble.message} ${outcome.trouble.hint}`)
-    const { clusterId, memberId, members, said } = outcome.answer
+    const { clusterId, memberId, members, hints = [], said } = outcome.answer
     const own = this.#membership.engineClusterId
     if (own !== null && own !== clusterId) {
       return silentObservation(about, 'unknown',
@@ -128,7 +160,8 @@ export class ObservedCluster {
     if (this.#membership.removed.includes(memberId)) {
       return silentObservation(about, 'unknown', `${target.endpoint} answers as ${memberId}, which was removed from the cluster.`)
     }
-    this.#learn({ endpoint: target.endpoint, clusterId, memberId, members })
+    this.#named.set(memberId, { members, hints })
+    this.#keep(afterAnswer(this.#membership, { endpoint: target.endpoint, clusterId, memberId, members }, this.#options.engine.forgetsMembers))
     if (target.memberId !== null && target.memberId !== memberId) {
       return silentObservation(about, 'unknown',
         `${target.endpoint} answers as another member (${memberId}). Its advertised address may be wrong, or a proxy stands before it.`)
@@ -137,20 +170,19 @@ export class ObservedCluster {
     return { ...said, ...about, nodeId: memberId, name: name === '' ? memberId : name }
   }
 
-  #learn(answer: Heard): void {
-    const next = afterAnswer(this.#membership, answer)
+  #keep(next: Membership): void {
     if (next === this.#membership) return
     this.#membership = next
     const ids = new Set(this.expected.map((member) => member.id))
-    for (const id of this.#latest.keys()) if (!ids.has(id)) this.#latest.delete(id)
+    for (const known of [this.#latest, this.#named]) for (const id of known.keys()) if (!ids.has(id)) known.delete(id)
     if (!this.#closed) this.#options.onMembership?.(next)
   }
 
   #memberAt(endpoint: string): Member {
     const known = this.#members.get(endpoint)
     if (known !== undefined) return known
-    const { engine, tls, tunnels, target: { auth } } = this.#options
-    const member = connectMember(engine, endpoint, { tls, auth }, tunnels)
+    const { engine, tls, tunnels, target: { auth, options } } = this.#options
+    const member = connectMember(engine, endpoint, { tls, auth, options }, tunnels)
     this.#members.set(endpoint, member)
     return member
   }

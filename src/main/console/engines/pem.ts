@@ -1,7 +1,9 @@
 /** Certificates and keys, given as PEM text or as a path: read and checked before they are used. */
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFile, stat } from 'node:fs/promises'
-import type { Target } from '../../../contract/engines'
+import { isIP } from 'node:net'
+import { checkServerIdentity, type ConnectionOptions } from 'node:tls'
+import type { Target, Verification } from '../../../contract/engines'
 import { fail, ok, type Result } from '../../../core/base'
 import { PEM_BYTES_MAX } from './limits'
 
@@ -10,6 +12,17 @@ export interface TlsMaterial {
   readonly certificate: string | null
   readonly key: string | null
   readonly serverName: string | null
+  readonly verify?: Verification
+}
+
+/** The options of a TLS connection to a member at `host`. The environment cannot switch the check off. */
+export function tlsOptionsOf({ ca, certificate, key, serverName, verify = 'full' }: TlsMaterial, host: string): ConnectionOptions {
+  const name = serverName ?? host
+  return {
+    servername: isIP(name) === 0 ? name : '', rejectUnauthorized: verify !== 'none',
+    checkServerIdentity: (_host, shown) => (verify === 'full' ? checkServerIdentity(name, shown) : undefined),
+    ...(ca !== null && { ca }), ...(certificate !== null && key !== null && { cert: certificate, key }),
+  }
 }
 
 type PemResult<Value> = Result<Value, 'bad-certificate'>
@@ -78,5 +91,5 @@ export async function loadTls(tls: Target['tls'], nowMs: number): Promise<PemRes
     const pair = checkPair(certificate.value, parts.key)
     if (!pair.ok) return pair
   }
-  return ok({ ...parts, serverName: tls.serverName === '' ? null : tls.serverName })
+  return ok({ ...parts, serverName: tls.serverName === '' ? null : tls.serverName, ...(tls.verify && { verify: tls.verify }) })
 }

@@ -30,7 +30,7 @@ async function probeThrough(tunnels: Tunnels, engine: Engine, endpoint: string, 
   await tunnels.reach()
   const tunnel = tunnels.open(splitEndpoint(endpoint))
   try {
-    return await probeEndpoint(engine, endpoint, { ...access, tunnel })
+    return await probeEndpoint(engine, endpoint, { ...access, tunnel, tunnels })
   } finally {
     tunnel.close()
   }
@@ -43,7 +43,7 @@ export interface Probed {
 }
 
 /** Which trouble to tell first: what the user can mend in the form comes before what only the cluster's owner can. */
-const TELL_FIRST: readonly ReachCode[] = ['auth-failed', 'certificate-rejected', 'tls-failed', 'wrong-engine', ...REACH_CODES, 'unreachable']
+const TELL_FIRST: readonly ReachCode[] = ['auth-failed', 'no-rights', 'certificate-rejected', 'tls-failed', 'wrong-engine', 'too-old', 'bad-answer', ...REACH_CODES, 'unreachable']
 
 interface Answered {
   readonly endpoint: string
@@ -77,7 +77,7 @@ function observationsOf(answered: readonly Answered[], atMs: number, path: 'dire
 export async function probe(engine: Engine, target: Target, nowMs: () => number, tunnels: Tunnels | null): Promise<Result<Probed, 'bad-certificate'>> {
   const tls = await loadTls(target.tls, nowMs())
   if (!tls.ok) return fail(tls.error.code, tls.error.message, tls.error.hint)
-  const access = { tls: tls.value, auth: target.auth, tunnel: null }
+  const access = { tls: tls.value, auth: target.auth, options: target.options, tunnel: null }
   const reports = await Promise.all([...new Set(target.endpoints)].map((endpoint) => (tunnels === null ? probeEndpoint(engine, endpoint, access) : probeThrough(tunnels, engine, endpoint, access))))
   const answered = answeredOf(reports)
   const first = answered[0]?.answer

@@ -3,9 +3,12 @@ import type { EngineDescription, Target } from '../../../contract/engines'
 import type { Engine } from './engine'
 import { ETCD } from './etcd/description'
 
-const ENGINES: readonly [Engine, ...Engine[]] = [{ ...ETCD, driver: () => import('./etcd') }]
+export const ENGINES: readonly [Engine, ...Engine[]] = [
+  { ...ETCD, driver: () => import('./etcd') },
+]
 
-export const KNOWN_ENGINES: readonly EngineDescription[] = ENGINES.map(({ id, name, tlsScheme, defaultPort, fields }) => ({ id, name, tlsScheme, defaultPort, fields }))
+export const KNOWN_ENGINES: readonly EngineDescription[] = ENGINES.map(({ id, name, tls, defaultPort, fields, options, defaultUser, rules }) =>
+  ({ id, name, tls, defaultPort, fields, rules, ...(options && { options }), ...(defaultUser !== undefined && { defaultUser }) }))
 
 /** Null if a newer version of Quorate attached the cluster. */
 export const engineOf = ({ engine }: Pick<Target, 'engine'>): Engine | null => (engine === undefined ? ENGINES[0] : (ENGINES.find(({ id }) => id === engine) ?? null))

@@ -7,10 +7,10 @@ import { fromTunnel } from './trouble'
 /** `tunnels` null: the member is connected to from here. */
 export function connectMember(engine: Engine, endpoint: string, access: Omit<Access, 'tunnel'>, tunnels: Tunnels | null): Member {
   const tunnel = tunnels?.open(splitEndpoint(endpoint)) ?? null
-  const member = engine.driver().then((driver) => driver.connect(endpoint, { ...access, tunnel }))
+  const member = engine.driver().then((driver) => driver.connect(endpoint, { ...access, tunnel, ...(tunnels && { tunnels }) }))
   return {
-    ask: async (timeoutMs) => {
-      const outcome = await (await member).ask(timeoutMs)
+    ask: async (timeoutMs, known) => {
+      const outcome = await (await member).ask(timeoutMs, known)
       // An engine sees only that its connection breaks; the tunnel knows why.
       return outcome.ok || !tunnel?.failure ? outcome : { ok: false, trouble: fromTunnel(endpoint, tunnel.via, tunnel.failure) }
     },

@@ -6,7 +6,7 @@ import { connect as connectTls } from 'node:tls'
 import type { ProbeStep } from '../../../contract/engines'
 import type { Access, Expected, Greeting } from './engine'
 import { orAfter } from '../time/or-after'
-import type { TlsMaterial } from './pem'
+import { tlsOptionsOf, type TlsMaterial } from './pem'
 import type { Tunnel } from './ports'
 import { fromSocket, fromTls, fromTunnel, plainToTls, timedOut, tlsToPlain, wrongEngine, type Trouble } from './trouble'
 
@@ -24,17 +24,17 @@ export function splitEndpoint(endpoint: string): { readonly host: string; readon
   return { host: endpoint.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(endpoint.slice(at + 1)) }
 }
 
-export function greetingOf(bytes: Buffer, { greeting: { path, pattern } }: Expected): Greeting {
+export function greetingOf(bytes: Buffer, { greeting }: Expected): Greeting {
   if (bytes.length === 0) return { kind: 'silent' }
   // A TLS alert record: content type 21, then the version, 3.x.
   if (bytes[0] === 0x15 && bytes[1] === 0x03) return { kind: 'expects-tls' }
   const text = bytes.toString('latin1')
   if (text.includes('HTTP request to an HTTPS server')) return { kind: 'expects-tls' }
-  if (pattern.test(text)) return { kind: 'expected' }
+  if (greeting.pattern.test(text)) return { kind: 'expected' }
   const line = /^HTTP\/[\d.]+ (\d{3})/.exec(text)
   if (line !== null) {
     const server = /\r\nserver: ([^\r\n]{1,80})/i.exec(text)?.[1]
-    return { kind: 'http', what: `an HTTP server (${server === undefined ? '' : `${server}, `}status ${line[1] ?? ''} for ${path})` }
+    return { kind: 'http', what: `an HTTP server (${server === undefined ? '' : `${server}, `}status ${line[1] ?? ''}${'path' in greeting ? ` for ${greeting.path}` : ''})` }
   }
   return { kind: 'other', what: `it says ${JSON.stringify(text.slice(0, 40).replace(/[^\x20-\x7e]/g, '.'))}` }
 }
@@ -70,12 +70,7 @@ function dial(endpoint: string, address: string, port: number, timeoutMs: number
 
 function handshake(expected: Expected, endpoint: string, socket: Duplex, host: string, tls: TlsMaterial, timeoutMs: number): Promise<Outcome<Duplex>> {
   return new Promise((resolve) => {
-    const name = tls.serverName ?? host
-    const secure = connectTls({
-      socket, host: name, servername: isIP(name) === 0 ? name : '', ALPNProtocols: ['http/1.1'], rejectUnauthorized: true,
-      ...(tls.ca === null ? {} : { ca: tls.ca }),
-      ...(tls.certificate === null || tls.key === null ? {} : { cert: tls.certificate, key: tls.key }),
-    })
+    const secure = connectTls({ socket, ...tlsOptionsOf(tls, host), ...('path' in expected.greeting && { ALPNProtocols: ['http/1.1'] }) })
     const timer = setTimeout(() => { secure.destroy(); resolve({ ok: false, trouble: timedOut(endpoint, 'tls', timeoutMs) }) }, timeoutMs)
     const failed = (error: NodeJS.ErrnoException): void => { clearTimeout(timer); resolve({ ok: false,
       trouble: fromTls(endpoint, error, tls.certificate !== null, expected) }) }
@@ -104,7 +99,8 @@ function greet(expected: Expected, endpoint: string, socket: Duplex, host: strin
       if (tls === null || bytes > 0 || error.code === 'ECONNRESET') done()
       else give({ ok: false, trouble: fromTls(endpoint, error, tls.certificate !== null, expected) })
     })
-    socket.write(`GET ${expected.greeting.path} HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`)
+    const { greeting } = expected
+    socket.write('path' in greeting ? `GET ${greeting.path} HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n` : greeting.send, 'latin1')
   })
 }
 
@@ -123,19 +119,20 @@ async function speaksTls(dialled: Dial, timeoutMs: number): Promise<boolean> {
 }
 
 /** A plain port that closes a TLS connection without a word. */
-async function speaksHttp(expected: Expected, endpoint: string, host: string, dialled: Dial): Promise<boolean> {
+async function speaksPlain(expected: Expected, endpoint: string, host: string, dialled: Dial): Promise<boolean> {
   const socket = await dialled()
   if (!socket.ok) return false
   const greeting = await greet(expected, endpoint, socket.value, host, null)
   return greeting.ok && (greeting.value.kind === 'expected' || greeting.value.kind === 'http')
 }
 
-const passed = (endpoint: string, step: ProbeStep['step'], text: string): ProbeStep => ({ endpoint, step, ok: true, text })
+export const passed = (endpoint: string, step: ProbeStep['step'], text: string): ProbeStep => ({ endpoint, step, ok: true, text })
 export const failedStep = (endpoint: string, { step, code, message, hint }: Trouble): ProbeStep => ({ endpoint, step, ok: false, code,
   text: message, hint })
 
 /** Never throws; ends within about `timeoutMs` for each step. A tunnel has its own limits. */
-export async function examineTransport(expected: Expected, endpoint: string, { tls, tunnel }: Pick<Access, 'tls' | 'tunnel'>, timeoutMs: number): Promise<TransportReport> {
+export async function examineTransport(expected: Expected, endpoint: string, { tunnel, ...access }: Pick<Access, 'tls' | 'tunnel'>, timeoutMs: number): Promise<TransportReport> {
+  const tls = expected.startsPlain === true ? null : access.tls
   const { host, port } = splitEndpoint(endpoint)
   const steps: ProbeStep[] = []
   const end = (trouble: Trouble, greeting: Greeting = { kind: 'silent' }): TransportReport =>
@@ -152,7 +149,7 @@ export async function examineTransport(expected: Expected, endpoint: string, { t
   const stream = tls === null ? socket : await handshake(expected, endpoint, socket.value, host, tls, timeoutMs)
   if (!stream.ok) {
     socket.value.destroy()
-    const plain = stream.trouble.code === 'tls-failed' && (await speaksHttp(expected, endpoint, host, dialled))
+    const plain = stream.trouble.code === 'tls-failed' && (await speaksPlain(expected, endpoint, host, dialled))
     return end(plain ? tlsToPlain(endpoint, expected) : stream.trouble)
   }
   const greeting = await greet(expected, endpoint, stream.value, host, tls)
@@ -165,7 +162,7 @@ export async function examineTransport(expected: Expected, endpoint: string, { t
   return { steps, trouble: null, greeting: greeting.value }
 }
 
-/** What a failed question means, given who answers an HTTP request there. */
+/** What a failed question means, given who answers the greeting there. */
 export function explain(expected: Expected, endpoint: string, { trouble, greeting }: Pick<TransportReport, 'trouble' | 'greeting'>, failed: Trouble): Trouble {
   if (trouble !== null) return trouble
   if (greeting.kind === 'http' || greeting.kind === 'other') return wrongEngine(endpoint, expected, greeting.what)

@@ -1,7 +1,8 @@
 /** What went wrong on the way to a member, told so that a person knows what to do next. Never holds a secret. */
-import type { EngineDescription, ProbeStep, ReachCode, Target } from '../../../contract/engines'
+import { addressOf, type EngineDescription, type ProbeStep, type ReachCode, type Target } from '../../../contract/engines'
 import type { Failure } from '../../../core/base'
 import type { Reachability } from '../../../core/observation'
+import { bytesInWords } from '../../../core/observe'
 import type { TunnelFailure } from './ports'
 
 export interface Trouble {
@@ -15,6 +16,16 @@ export interface Trouble {
 export const trouble = (
   code: ReachCode, reachability: Exclude<Reachability, 'ok'>, step: ProbeStep['step'], message: string, hint: string,
 ): Trouble => ({ code, reachability, step, message, hint })
+
+/** Carries a trouble out of a driver, through whatever library stands between. */
+export class TroubleError extends Error {
+  readonly trouble: Trouble
+
+  constructor(told: Trouble) {
+    super(told.message)
+    this.trouble = told
+  }
+}
 
 export const timedOut = (endpoint: string, step: ProbeStep['step'], timeoutMs: number): Trouble =>
   trouble('unreachable', 'timeout', step, `${endpoint} did not answer within ${String(timeoutMs)} ms.`,
@@ -101,15 +112,32 @@ export function fromTls(endpoint: string, error: NodeJS.ErrnoException, ownCerti
     'Check that the port speaks TLS to clients.')
 }
 
-export const tlsToPlain = (endpoint: string, { id, tlsScheme }: EngineDescription): Trouble =>
-  trouble('tls-failed', 'auth-failed', 'tls', `${endpoint} does not speak TLS.`, `Attach it without TLS (${id}:// instead of ${tlsScheme}://), or check the port.`)
+export const tlsToPlain = (endpoint: string, engine: EngineDescription): Trouble =>
+  trouble('tls-failed', 'auth-failed', 'tls', `${endpoint} does not speak TLS.`, `Attach it without TLS (${addressOf(engine, endpoint, false)}), or check the port.`)
 
-export const plainToTls = (endpoint: string, { id, tlsScheme }: EngineDescription): Trouble =>
-  trouble('tls-failed', 'auth-failed', 'tls', `${endpoint} expects TLS.`, `Attach it with TLS (${tlsScheme}:// instead of ${id}://) and give the CA of the cluster.`)
+export const plainToTls = (endpoint: string, engine: EngineDescription): Trouble =>
+  trouble('tls-failed', 'auth-failed', 'tls', `${endpoint} expects TLS.`, `Attach it with TLS (${addressOf(engine, endpoint, true)}) and give the CA of the cluster.`)
 
 export const wrongEngine = (endpoint: string, { name, defaultPort }: EngineDescription, what: string): Trouble =>
   trouble('wrong-engine', 'unknown', 'status', `${endpoint} answers, but it is not ${name}: ${what}.`,
     `Check host and port. Clients reach ${name} at port ${String(defaultPort)} unless it was changed.`)
+
+export const wrongPassword = (endpoint: string, auth: Target['auth']): Trouble => (auth === null
+  ? trouble('auth-failed', 'auth-failed', 'auth', `${endpoint} asks for a user and a password.`, 'Give those of a monitoring user.')
+  : trouble('auth-failed', 'auth-failed', 'auth', `${endpoint} does not accept the user name or the password.`, 'Check both, then authenticate again.'))
+
+/** `grant` is the command that gives the right. */
+export const noRights = (endpoint: string, right: string, grant: string): Trouble =>
+  trouble('no-rights', 'auth-failed', 'auth', `The user lacks ${right} at ${endpoint}.`, `Grant it: ${grant}`)
+
+export const tooOld = (endpoint: string, { name }: EngineDescription, version: string, oldest: string): Trouble =>
+  trouble('too-old', 'unknown', 'status', `${endpoint} runs ${name} ${version}, which is too old.`, `Quorate reads ${name} ${oldest} and later.`)
+
+export const badAnswer = (endpoint: string, { name }: EngineDescription, why: string): Trouble =>
+  trouble('bad-answer', 'unknown', 'status', `The answer of ${endpoint} cannot be read: ${why}.`, `Check that ${name} runs there, and read its log.`)
+
+export const tooLarge = (endpoint: string, bytesMax: number): Trouble =>
+  trouble('bad-answer', 'unknown', 'status', `The answer of ${endpoint} is larger than ${bytesInWords(bytesMax)}.`, 'Check what runs at that port.')
 
 export const noSecrets = (what: string): Trouble =>
   trouble('auth-failed', 'auth-failed', 'auth', `The ${what} was not kept on this machine.`, 'Enter it again to go on observing.')

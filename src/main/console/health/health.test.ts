@@ -30,6 +30,7 @@ function world(files = new Map<string, unknown[]>()): {
   return {
     clock, told, transitions, paused, saved,
     start: () => new Health({
+      engineRules: () => [],
       alerts, kept: keptIn(files), isKnown: (id) => id !== 'gone', nowMs: () => clock.nowMs,
       isPaused: (id) => paused.has(id), onTransition: (alert, kind) => {
         transitions.push(`${kind} ${alert.issueKey}`)

@@ -1,4 +1,5 @@
 /** Alerts of all clusters: the book of each, the calls of a window, and what is kept. */
+import type { EngineRule } from '../../../contract/engines'
 import { isRinging, membersOf, type AlertMember, type AlertRule, type AlertState, type healthContract } from '../../../contract/health'
 import { quietUntilMs, type Silence, type silencesContract } from '../../../contract/silences'
 import { fail, ok, type Result } from '../../../core/base'
@@ -8,7 +9,7 @@ import type { Handlers } from '../../../wire/handlers'
 import { amend, EMPTY_BOOK, reopenBook, stepAlerts, type AlertBook } from './alerts'
 import type { KeptList } from './kept-list'
 import { noSuchRule, RuleBook } from './rule-book'
-import { thresholdsOf } from './rules'
+import { engineLimits, thresholdsOf } from './rules'
 import { Silences } from './silences'
 
 /** Where alerts are kept. The history's `alerts` is one. Nothing here throws. */
@@ -28,6 +29,8 @@ export interface HealthPorts {
   /** Opens what the user has set. */
   readonly kept: (name: 'alert-rules' | 'silences') => KeptList
   readonly isKnown: (clusterId: string) => boolean
+  /** The rules that the engine of a cluster brings; with null, those of all engines. */
+  readonly engineRules: (clusterId: string | null) => readonly EngineRule[]
   /** Console clock, milliseconds since 1970. */
   readonly nowMs: () => number
   /** Stopped on purpose: no alerts are raised. */
@@ -61,7 +64,7 @@ export class Health {
   /** Takes up the alerts that were open when the console last ran; they are not notified again. */
   constructor(ports: HealthPorts) {
     this.ports = ports
-    this.rules = new RuleBook(ports.kept('alert-rules'))
+    this.rules = new RuleBook(ports.kept('alert-rules'), ports.engineRules)
     this.silences = new Silences(ports.kept('silences'), ports.nowMs)
     const left = ports.alerts.open()
     this.silences.takeUp(left)
@@ -92,7 +95,7 @@ export class Health {
     'health.useRuleSet': ({ clusterId, set }) => this.refuse(clusterId) ?? this.rules.useSet(clusterId, set),
     'silences.list': () => ok(this.silences.list()),
     'silences.add': (wanted) => {
-      if (wanted.rule !== null && !this.rules.of(null).has(wanted.rule)) return noSuchRule(wanted.rule)
+      if (wanted.rule !== null && !this.rules.of(null).has(wanted.rule)) return noSuchRule(wanted.rule, this.rules.of(wanted.clusterId).values())
       const added = this.refuse(wanted.clusterId) ?? this.silences.add(wanted)
       this.applySilences()
       return added
@@ -153,7 +156,8 @@ export class Health {
 
   /** What to derive with, so that issues appear at the limits of the rules. */
   thresholds(clusterId: string, base?: Thresholds): Thresholds {
-    return thresholdsOf([...this.rules.of(clusterId).values()], base)
+    const rules = [...this.rules.of(clusterId).values()]
+    return { ...thresholdsOf(rules, base), ...engineLimits(this.ports.engineRules(clusterId), rules) }
   }
 
   /** The rule as it holds for a cluster; null if no rule has this code. */

@@ -4,11 +4,12 @@
  */
 import * as v from 'valibot'
 import type { CommonErrorCode } from '../../../contract/define'
+import type { EngineRule } from '../../../contract/engines'
 import { RULE_SET_NAMES, ruleFields, type AlertRule, type RuleSetName } from '../../../contract/health'
 import { fail, type Result } from '../../../core/base'
 import { readList, writeList, type KeptList } from './kept-list'
 import { RULE_SETS } from './rule-sets'
-import { DEFAULT_RULES } from './rules'
+import { asAlertRule, DEFAULT_RULES } from './rules'
 
 /** An entry changes the rule `code`, or names the `set` of its cluster. */
 const entrySchema = v.object({ clusterId: v.nullish(v.string(), null), ...v.partial(v.object({ code: v.string(), set: v.picklist(RULE_SET_NAMES), ...ruleFields })).entries })
@@ -17,7 +18,7 @@ const FIELDS = Object.keys(ruleFields) as (keyof typeof ruleFields)[]
 
 /** A rule without a limit gets none. */
 const changed = (rule: AlertRule, change: Partial<Entry> = {}): AlertRule => ({
-  code: rule.code, enabled: change.enabled ?? rule.enabled, notify: change.notify ?? rule.notify,
+  ...(rule.source !== undefined && { source: rule.source }), code: rule.code, enabled: change.enabled ?? rule.enabled, notify: change.notify ?? rule.notify,
   pendingForMs: change.pendingForMs ?? rule.pendingForMs, resolveAfterMs: change.resolveAfterMs ?? rule.resolveAfterMs,
   limit: rule.limit && { ...rule.limit, value: change.limit ?? rule.limit.value },
 })
@@ -27,15 +28,17 @@ function differences(before: AlertRule, after: AlertRule) {
   return FIELDS.flatMap((field) => (valueOf(before, field) === valueOf(after, field) ? [] : [[field, valueOf(after, field)] as const]))
 }
 
-export const noSuchRule = (code: string) => fail('not-found', `There is no rule called ${code}.`, `There are: ${DEFAULT_RULES.map((each) => each.code).join(', ')}.`)
+export const noSuchRule = (code: string, rules: Iterable<AlertRule>) => fail('not-found', `There is no rule called ${code}.`, `There are: ${Array.from(rules, (each) => each.code).join(', ')}.`)
 
 /** A `clusterId` of null stands for all clusters. */
 export class RuleBook {
   private readonly kept: KeptList
+  private readonly engineRules: (clusterId: string | null) => readonly EngineRule[]
   private entries: readonly Entry[]
   private readonly resolved = new Map<string | null, ReadonlyMap<string, AlertRule>>()
 
-  constructor(kept: KeptList) {
+  constructor(kept: KeptList, engineRules: RuleBook['engineRules']) {
+    this.engineRules = engineRules
     this.kept = kept
     this.entries = readList(kept, entrySchema)
   }
@@ -60,7 +63,7 @@ export class RuleBook {
   /** With null the rule follows the layers below again. */
   change(clusterId: string | null, code: string, change: Partial<Entry> | null): Result<null, CommonErrorCode> {
     const below = this.inherited(clusterId).find((each) => each.code === code)
-    if (below === undefined) return noSuchRule(code)
+    if (below === undefined) return noSuchRule(code, this.inherited(clusterId))
     const own = change === null ? [] : differences(below, changed(this.of(clusterId).get(code) ?? below, change))
     return this.keep([...this.without(clusterId, code), ...(own.length === 0 ? [] : [{ clusterId, code, ...Object.fromEntries(own) }])])
   }
@@ -71,9 +74,10 @@ export class RuleBook {
   }
 
   private inherited(clusterId: string | null): readonly AlertRule[] {
-    if (clusterId === null) return DEFAULT_RULES
+    const built = [...DEFAULT_RULES, ...this.engineRules(clusterId).map(asAlertRule)]
+    if (clusterId === null) return built
     const set = this.setOf(clusterId)
-    return [...this.of(null).values()].map((rule) => changed(rule, set === null ? {} : RULE_SETS[rule.code]?.[set]))
+    return built.map((rule) => changed(this.of(null).get(rule.code) ?? rule, set === null ? {} : RULE_SETS[rule.code]?.[set]))
   }
 
   private entry(clusterId: string | null, code: string | undefined): Entry | undefined {

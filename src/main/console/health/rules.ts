@@ -1,3 +1,4 @@
+import type { EngineRule } from '../../../contract/engines'
 import type { AlertRule } from '../../../contract/health'
 import { DEFAULT_THRESHOLDS, type IssueCode, type Thresholds } from '../../../core/observe'
 
@@ -13,6 +14,8 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
   rule('quorum-lost', 1_000, 2_000, true),
   rule('no-leader', 2_000, 2_000, true),
   rule('members-disagree', 3_000, 3_000, true),
+  rule('two-primaries', 3_000, 3_000, true),
+  rule('standby-astray', 15_000, 3_000, true),
   rule('node-failed', 2_000, 3_000, true),
   rule('data-lost', 0, 5_000, true),
   rule('member-damaged', 0, 3_000, true),
@@ -35,6 +38,20 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
   rule('host-cpu', 300_000, 60_000, false, { value: DEFAULT_THRESHOLDS.hostCpuShare, unit: 'share' }),
   rule('host-clock', 15_000, 60_000, true, { value: DEFAULT_THRESHOLDS.hostClockMs, unit: 'ms' }),
 ]
+
+const ENGINE_RESOLVE_AFTER_MS = 5_000
+
+export const asAlertRule = ({ code, pendingForMs, severity, isEffect, limit, source }: EngineRule): AlertRule =>
+  ({ ...rule(code, pendingForMs, ENGINE_RESOLVE_AFTER_MS, severity !== 'info' && isEffect !== true, limit && { value: limit.value, unit: limit.unit }), source })
+
+/** The rules of an engine that are switched on, with the limits that the user has set. Without `rules`: as the engine brings them. */
+export function engineLimits(own: readonly EngineRule[], rules: readonly AlertRule[] = []): Pick<Thresholds, 'engineRules'> {
+  const limits = own.flatMap(({ code, severity, limit, isEffect }) => {
+    const set = rules.find((each) => each.code === code)
+    return set?.enabled === false ? [] : [[code, { severity, limit: limit && { ...limit, value: set?.limit?.value ?? limit.value }, ...(isEffect && { isEffect }) }] as const]
+  })
+  return own.length === 0 ? {} : { engineRules: Object.fromEntries(limits) }
+}
 
 /** The thresholds that derivations must use, so that an issue appears at the limit its rule states. */
 export function thresholdsOf(rules: readonly AlertRule[], base: Thresholds = DEFAULT_THRESHOLDS): Thresholds {

@@ -1,6 +1,6 @@
 import type { EventFilter, RecordedEvent } from '../../../contract/history'
 import type { Sqlite } from './database'
-import { inWords } from './words'
+import { inWords } from '../words'
 
 interface EventRow {
   readonly id: number

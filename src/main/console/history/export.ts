@@ -2,7 +2,7 @@
 import type { RecordedEvent } from '../../../contract/history'
 import { toPublicJson } from '../../../core/base'
 import { HISTORY_LIMITS } from './limits'
-import { inWords } from './words'
+import { inWords } from '../words'
 
 const COLUMNS = ['time', 'cluster', 'node', 'kind', 'severity', 'text'] as const
 

@@ -33,7 +33,7 @@ const FAMILY_OF: Readonly<Record<string, Family>> = {
   'node-failed': 'member', 'member-damaged': 'member', 'host-away': 'member', 'link-failed': 'network', 'misbehaviour': 'lie', 'slow-disk': 'disk',
   'quota': 'space', 'host-disk': 'space', 'clock-offset': 'clock', 'host-clock': 'clock', 'certificate-expiry': 'certificate',
   'no-leader': 'effect', 'quorum-lost': 'effect', 'quorum-at-risk': 'effect', 'low-availability': 'effect', 'members-disagree': 'effect',
-  'replication-lag': 'effect', 'high-latency': 'effect',
+  'replication-lag': 'effect', 'high-latency': 'effect', 'standby-astray': 'effect',
 }
 /** What the key of that issue begins with. */
 export const PARTITION = 'link-failed:partition'
@@ -103,7 +103,7 @@ function alertSign(scene: Scene, alert: AlertState): Sign {
   const onHost = code.startsWith('host-') ? scene.moment.expected.filter(({ host }) => host === sentence.parameters['name']).map(({ id }) => id) : null
   const isFull = (code === 'engine-alarm' && NO_SPACE.test(String(sentence.parameters['alarm']))) || (code === 'quota' && issue?.severity === 'critical')
   const sign: Sign = {
-    key, alert, sentence: issue?.sentence ?? sentence, sinceMs, advice, likelyCause: alert.cause, family: isFull ? 'space' : (FAMILY_OF[code] ?? 'other'),
+    key, alert, sentence: issue?.sentence ?? sentence, sinceMs, advice, likelyCause: alert.cause, family: isFull ? 'space' : issue?.isEffect ? 'effect' : (FAMILY_OF[code] ?? 'other'),
     cause: isFull ? 'disk-full' : key.startsWith(PARTITION) ? 'partition' : code,
     nodeIds: [...(onHost ?? issue?.nodeIds ?? [nodeId, peerId].filter((id) => id !== null))], isSure: alert.phase === 'firing', isPresent: issue !== undefined,
   }

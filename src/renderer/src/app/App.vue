@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** Gives the whole window its words, theme and language, and the frame around every page. */
 import { computed, provide, shallowRef, watch } from 'vue'
-import { sentencesOf, useFailure, useSystem, useTheme, useToasts, type Toast } from '../composables'
+import { learnRules, sentencesOf, useEngines, useFailure, useSystem, useTheme, useToasts, type Toast } from '../composables'
 import { Toasts, UI_WORDS, UiRoot, type ToastMessage } from '../ui'
 import { recall, recalled } from './appearance'
 import { setLanguage, systemLanguage, uiWords, type AppI18n } from './i18n'
@@ -19,6 +19,7 @@ function told({ failure, ...toast }: Toast): ToastMessage {
 const messages = computed(() => toasts.messages.map(told))
 const words = shallowRef(uiWords(props.i18n))
 provide(UI_WORDS, words)
+watch(useEngines(), (engines) => learnRules(engines.flatMap(({ rules }) => rules)))
 useTheme(() => (system.settingsLoaded ? system.settings.theme : recalled().theme))
 watch(
   () => (system.settingsLoaded ? system.settings : null),

@@ -18,7 +18,7 @@ export { keysOf, takesKeys, useKeyboard, useKeys, type KeyBinding } from './keyb
 export { useHeight } from './layout/useHeight'
 export { useClusterMoment, useDerivation, useMoments, useSight } from './moments/moments'
 export { useRanking } from './ranking/ranking'
-export { useSentence } from './sentence/useSentence'
+export { learnRules, useSentence } from './sentence/useSentence'
 export { useSystem } from './system/system'
 export { useTheme } from './theme/theme'
 export { SPEEDS, TIME_LIMITS, useTime, type Speed } from './time/time'

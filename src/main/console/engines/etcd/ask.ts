@@ -1,12 +1,12 @@
 /** One round of questions to one member, at its own endpoint. */
 import type { Access, AskOutcome, Member } from '../engine'
 import { orAfter } from '../../time/or-after'
+import { PageReader } from '../http'
 import { examineTransport, explain } from '../transport'
 import type { Trouble } from '../trouble'
 import { ETCD } from './description'
 import { EtcdEndpoint, type CallOutcome } from './endpoint'
 import { fromGrpc, isStaleToken } from './failure'
-import { PageReader } from './http'
 import { DIAGNOSIS_EVERY_MS, TIMEOUTS_UNTIL_REDIAL } from './limits'
 import { answerOf, type EtcdAnswer } from './observation'
 import { parseDebugVars } from './progress'
@@ -36,8 +36,8 @@ export class EtcdMemberConnection implements Member {
     this.channel = new EtcdEndpoint(endpoint, access)
     this.#access = access
     this.#token = new TokenHolder(this.channel, access.auth)
-    this.#progress = new PageReader(endpoint, '/debug/vars', access, 'once')
-    this.#vitals = new VitalsReader(new PageReader(endpoint, '/metrics', access, 'each-time'))
+    this.#progress = new PageReader(endpoint, access)
+    this.#vitals = new VitalsReader(new PageReader(endpoint, access, { handshake: 'each-time' }))
   }
 
   get token(): TokenHolder {
@@ -74,7 +74,7 @@ export class EtcdMemberConnection implements Member {
     this.#timeoutsInARow = 0
     const { leader, header } = status.value
     const asksRaft = leader === NO_LEADER || leader === header.member_id
-    const progress = asksRaft ? this.#progress.read(deadlineMs - Date.now()) : null
+    const progress = asksRaft ? this.#progress.read('/debug/vars', deadlineMs - Date.now()) : null
     const [members, page] = await Promise.all([listing, progress])
     const raft = parseDebugVars(page?.text ?? '')
     this.#diagnosis = null

@@ -1,6 +1,7 @@
 import type { Expected } from '../engine'
+import { RULES } from './rules'
 
 export const ETCD: Expected = {
-  id: 'etcd', name: 'etcd', tlsScheme: 'etcds', defaultPort: 2379, fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
-  greeting: { path: '/version', pattern: /"etcdserver"\s*:\s*"/ },
+  id: 'etcd', name: 'etcd', tls: { scheme: 'etcds' }, defaultPort: 2379, fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
+  greeting: { path: '/version', pattern: /"etcdserver"\s*:\s*"/ }, rules: RULES,
 }

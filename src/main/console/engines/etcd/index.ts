@@ -1,15 +1,13 @@
 /** What speaks to members of etcd v3. */
 import type { ProbeStep } from '../../../../contract/engines'
 import type { Access, Driver, Examined, Greeting } from '../engine'
-import { failedStep, explain } from '../transport'
+import { failedStep, explain, passed as step } from '../transport'
 import { timedOut, wrongEngine, type Trouble } from '../trouble'
 import { EtcdMemberConnection } from './ask'
 import { ETCD } from './description'
 import { fromGrpc } from './failure'
 import { AUTHENTICATE_TIMEOUT_MS } from './limits'
 import { answerOf, type EtcdAnswer } from './observation'
-
-const step = (endpoint: string, name: ProbeStep['step'], text: string): ProbeStep => ({ endpoint, step: name, ok: true, text })
 
 interface AuthReport {
   readonly step: ProbeStep | null

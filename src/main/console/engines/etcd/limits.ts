@@ -15,7 +15,3 @@ export const METRICS_EVERY_MS = 1_800
 export const METRICS_TIMEOUT_MS = 3_000
 /** Of the wanted metrics; etcd 3.4 has about 80. */
 export const METRIC_LINES_MAX = 2_000
-export const CHAIN_LENGTH_MAX = 8
-/** Of /metrics or /debug/vars, packed and unpacked. */
-export const PAGE_BYTES_MAX = 4 * 1024 * 1024
-export const ANSWER_BYTES_MAX = 4 * 1024 * 1024

@@ -7,6 +7,7 @@ import type { Answer } from '../engine'
 import type { KnownMember } from '../membership'
 import type { RaftStatus } from './progress'
 import { NO_LEADER, type EtcdMember, type EtcdStatus } from './protocol'
+import { readingsOf } from './rules'
 import type { Health } from './vitals'
 
 export interface EtcdAnswer {
@@ -136,7 +137,7 @@ export function saidBy(answer: EtcdAnswer): Answer['said'] {
       inUseBytes: status.dbSizeInUse === 0n ? unknown('not-supported') : status.dbSizeInUse,
       quotaBytes: status.dbSizeQuota === 0n ? answer.health?.quotaBytes ?? unknown('not-reported') : status.dbSizeQuota,
     },
-    ...(answer.health && { vitals: answer.health.vitals }),
+    ...(answer.health && { vitals: answer.health.vitals, readings: readingsOf(answer.health.vitals) }),
     // Raft's own term can be ahead of the term Status tells, which is that of the last applied entry.
     extras: { etcdClusterId: status.header.cluster_id, ...(raftTerm === undefined || isUnknown(raftTerm) ? {} : { raftStateTerm: raftTerm }) },
   }

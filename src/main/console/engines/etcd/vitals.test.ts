@@ -4,8 +4,8 @@ import type { AddressInfo } from 'node:net'
 import { gzipSync } from 'node:zlib'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { unknown } from '../../../../core/observation'
-import { PageReader, type Page } from './http'
-import { PAGE_BYTES_MAX } from './limits'
+import { PageReader, type Page } from '../http'
+import { ANSWER_BYTES_MAX } from '../limits'
 import { VitalsReader } from './vitals'
 
 const metrics = (fast: number, slow: number): string => `# HELP anything
@@ -24,7 +24,7 @@ function member() {
   const reader = new VitalsReader({ read, close: () => undefined })
   return async (page: Partial<Page>, aheadMs = 0) => {
     vi.advanceTimersByTime(2_000)
-    read.mockResolvedValue({ status: 200, text: null, dateMs: Math.floor((Date.now() + aheadMs) / 1_000) * 1_000, certificateEndsAtMs: Infinity, ...page })
+    read.mockResolvedValue({ status: 200, text: '', dateMs: Math.floor((Date.now() + aheadMs) / 1_000) * 1_000, certificateEndsAtMs: Infinity, ...page })
     await reader.refresh()
     return reader.latest.vitals
   }
@@ -49,14 +49,14 @@ test('nonsense and refusal are unknown with their reason, and the clock is read 
 })
 
 test.each<[string, number, RequestListener]>([
-  ['is too long', 20_000, (_, answer) => answer.end(Buffer.alloc(PAGE_BYTES_MAX + 1))],
-  ['unpacks to too much', 20_000, (_, answer) => answer.setHeader('content-encoding', 'gzip').end(gzipSync(Buffer.alloc(PAGE_BYTES_MAX + 1)))],
+  ['is too long', 20_000, (_, answer) => answer.end(Buffer.alloc(ANSWER_BYTES_MAX + 1))],
+  ['unpacks to too much', 20_000, (_, answer) => answer.setHeader('content-encoding', 'gzip').end(gzipSync(Buffer.alloc(ANSWER_BYTES_MAX + 1)))],
   ['never ends', 100, (_, answer) => answer.write('process_open_fds 1\n')],
   ['switches protocols', 20_000, (_, answer) => answer.writeHead(101, { connection: 'upgrade', upgrade: 'other' }).end()],
 ])('a page that %s has no text', async (_, timeoutMs, listener) => {
   const server = createServer(listener).listen(0, '127.0.0.1')
   await once(server, 'listening')
-  const reader = new PageReader(`127.0.0.1:${(server.address() as AddressInfo).port}`, '/metrics', { tls: null, tunnel: null }, 'once')
+  const reader = new PageReader(`127.0.0.1:${(server.address() as AddressInfo).port}`, { tls: null, tunnel: null })
   onTestFinished(() => { reader.close(); server.close() })
-  expect((await reader.read(timeoutMs))?.text ?? null).toBeNull()
+  expect((await reader.read('/metrics', timeoutMs))?.text ?? null).toBeNull()
 })

@@ -1,7 +1,7 @@
 /** The vitals of one member, from its /metrics. No round of questions waits for them, so a page that fails or hangs says nothing about the member. */
 import { unknown, VITAL_NAMES, type Measured, type UnknownReason, type Vitals } from '../../../../core/observation'
 import { HourCount, provenOffsetMs, rounded, SustainedFlushes } from '../../../../core/series'
-import type { Page, PageReader } from './http'
+import type { Page, PageReader } from '../http'
 import { METRICS_EVERY_MS, METRICS_TIMEOUT_MS } from './limits'
 import { bucketsBetween, parseMetrics, percentileMs, type Figure, type Metrics } from './metrics'
 
@@ -41,10 +41,10 @@ export class VitalsReader {
     const [atMs, askedAtMs] = [performance.now(), Date.now()]
     if (this.#isClosed || atMs < this.#dueAtMs) return
     this.#dueAtMs = Infinity
-    const page = await this.#page.read(METRICS_TIMEOUT_MS)
+    const page = await this.#page.read('/metrics', METRICS_TIMEOUT_MS)
     this.#dueAtMs = atMs + METRICS_EVERY_MS
     if (page === null) return this.forget('not-reported')
-    if (page.text === null) this.forget([401, 403].includes(page.status) ? 'refused' : 'not-reported')
+    if (page.status !== 200) this.forget([401, 403].includes(page.status) ? 'refused' : 'not-reported')
     else this.#vitals = this.#measure(parseMetrics(page.text), atMs)
     this.#vitals = { ...this.#vitals, 'clock-offset-ms': this.#offsetOf(page, askedAtMs) }
     this.#certificateEndsAtMs = Number.isFinite(page.certificateEndsAtMs) ? page.certificateEndsAtMs : unknown('not-supported')

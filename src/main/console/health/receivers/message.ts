@@ -1,10 +1,10 @@
 /** The webhook format of Alertmanager, version 4. Each alert is a group of its own, so the status of a message is that of its alert. */
 import { createHash } from 'node:crypto'
 import * as v from 'valibot'
-import { CONSOLE_SENTENCES } from '../../../../contract/console-sentences'
 import { timeMs } from '../../../../contract/fields'
 import { membersOf, type AlertState } from '../../../../contract/health'
-import { say, type Sentence } from '../../../../core/observe'
+import type { Sentence } from '../../../../core/observe'
+import { inWords } from '../../words'
 
 /** Go's zero time: the end of an alert that has none. */
 const NO_END = '0001-01-01T00:00:00Z'
@@ -24,8 +24,8 @@ export function letterOf(alert: AlertState, cluster: string, situation?: Sentenc
   return {
     labels: { alertname: code, cluster, cluster_id: clusterId, issue: issueKey, severity, ...(member !== '' && { member }) },
     annotations: {
-      summary: say(sentence, CONSOLE_SENTENCES), description: [cause, advice].map((key) => say({ key, parameters: {} }, CONSOLE_SENTENCES)).join(' '),
-      ...(situation && { situation: say(situation) }),
+      summary: inWords(sentence), description: [cause, advice].map((key) => inWords({ key, parameters: {} })).join(' '),
+      ...(situation && { situation: inWords(situation) }),
     },
     startsAtMs: Math.round(alert.firedAtMs ?? alert.sinceMs), fingerprint: fingerprintOf(`${clusterId}/${issueKey}`),
   }

@@ -7,23 +7,25 @@ import { useSentence, useTime } from '../../composables'
 import BrowserPermission from '../../composables/incidents/BrowserPermission.vue'
 import { Badge, Panel } from '../../ui'
 import { useRules } from './useRules'
+import { useRuleWords } from './useRuleWords'
 
 const props = defineProps<{ clusterId: string; alerts: readonly AlertState[] }>()
 const TONES = { firing: 'risk', pending: 'neutral', silenced: 'unknown' } as const
 const { t } = useI18n()
+const ruleWords = useRuleWords()
 const say = useSentence()
 const time = useTime()
 const { rules } = useRules(() => props.clusterId)
 const stateOf = ({ phase, silencedUntilMs }: AlertState): keyof typeof TONES => (silencedUntilMs !== null ? 'silenced' : phase === 'pending' ? phase : 'firing')
 const rows = computed(() => [...Map.groupBy(props.alerts, ({ code }) => code)].map(([code, own]) => ({ code, byState: Map.groupBy(own, stateOf) })))
-const off = computed(() => (rules.value ?? []).filter(({ enabled }) => !enabled).map(({ code }) => t(`alerts.codes.${code}`)).join(t('incidents.comma')))
+const off = computed(() => (rules.value ?? []).filter(({ enabled }) => !enabled).map(({ code }) => ruleWords.title(code)).join(t('incidents.comma')))
 </script>
 
 <template>
   <Panel :heading="t('incidents.byRule')">
     <div class="lines">
       <p v-for="{ code, byState } of rows" :key="code" class="rule">
-        <span class="name" :title="t(`alerts.codeHints.${code}`)">{{ t(`alerts.codes.${code}`) }}</span>
+        <span class="name" :title="ruleWords.hint(code)">{{ ruleWords.title(code) }}</span>
         <Badge v-for="[state, own] of byState" :key="state" :tone="TONES[state]" :title="own.map(({ sentence }) => say(sentence)).join('\n')">{{ own.length }} {{ t(`incidents.alert.${state}`) }}</Badge>
       </p>
       <p v-if="rows.length === 0" class="faint">{{ t('incidents.alert.none') }}</p>

@@ -7,9 +7,11 @@ import { RULE_SET_NAMES, type AlertRule } from '../../../../contract/health'
 import { useFailure, useTime } from '../../composables'
 import { FailureNotice, IconButton, LoadingState, NumberInput, Panel, Segmented, Switch } from '../../ui'
 import { useRules } from './useRules'
+import { useRuleWords } from './useRuleWords'
 
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
+const ruleWords = useRuleWords()
 const [time, tellFailure] = [useTime(), useFailure()]
 const DURATION_SECONDS_MAX = 24 * 3600
 const DURATIONS = ['pendingForMs', 'resolveAfterMs'] as const
@@ -20,9 +22,9 @@ const scopes = computed(() => (['cluster', 'all'] as const).map((value) => ({ va
 const sets = computed(() => (['none', ...RULE_SET_NAMES] as const).map((value) => ({ value, text: t(`rules.sets.${value}`) })))
 const disabled = computed(() => !time.isLive)
 
-const labelOf = ({ code }: AlertRule, column: string): string => `${t(`alerts.codes.${code}`)}: ${t(`rules.columns.${column}`)}`
-/** Shares are edited in per cent. */
-const scaleOf = ({ limit }: AlertRule): number => (limit?.unit === 'share' ? 100 : 1)
+const labelOf = ({ code }: AlertRule, column: string): string => `${ruleWords.title(code)}: ${t(`rules.columns.${column}`)}`
+/** Shares are edited in per cent, and bytes in MiB. */
+const scaleOf = ({ limit }: AlertRule): number => (limit?.unit === 'share' ? 100 : limit?.unit === 'bytes' ? 2 ** -20 : 1)
 </script>
 
 <template>
@@ -44,7 +46,7 @@ const scaleOf = ({ limit }: AlertRule): number => (limit?.unit === 'share' ? 100
         </thead>
         <tbody>
           <tr v-for="rule of rules" :key="rule.code" :class="{ off: !rule.enabled }">
-            <th scope="row">{{ t(`alerts.codes.${rule.code}`) }}<small>{{ t(`alerts.codeHints.${rule.code}`) }}</small></th>
+            <th scope="row">{{ ruleWords.title(rule.code) }}<small>{{ ruleWords.hint(rule.code) }} <template v-if="rule.source">{{ t('rules.source', { source: rule.source }) }}</template></small></th>
             <td><Switch :model-value="rule.enabled" :label="labelOf(rule, 'enabled')" :disabled="disabled" @update:model-value="change(rule.code, { enabled: $event })" /></td>
             <td class="limit">
               <NumberInput

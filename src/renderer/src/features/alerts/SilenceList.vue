@@ -8,9 +8,11 @@ import { useAlerts, useDerivation, useSentence, useSilences, useTime, useToasts 
 import { Button, EmptyState, LoadingState, Panel } from '../../ui'
 import { shortTime } from './silence-draft'
 import SilenceForm from './SilenceForm.vue'
+import { useRuleWords } from './useRuleWords'
 
 const props = defineProps<{ clusterId: string; withPast?: boolean }>()
 const { t, locale } = useI18n()
+const ruleWords = useRuleWords()
 const [time, silences, toasts, alerts, say] = [useTime(), useSilences(), useToasts(), useAlerts(), useSentence()]
 const derivation = useDerivation(() => props.clusterId)
 const edited = shallowRef<string | null>(null)
@@ -23,7 +25,7 @@ function rowOf(silence: Silence, isOver: boolean) {
   const times = { from: shortTime(fromMs, time.nowMs, locale.value), until: shortTime(untilMs, time.nowMs, locale.value) }
   const facts = [
     t(`silences.times.${isOver ? 'over' : isMaintenance(silence) ? 'maintenance' : 'inForce'}`, times), clusterId === null && t('silences.allClusters'),
-    members.map(nameOf).join(', ') || t('silences.allMembers'), rule === null ? t('silences.allRules') : t(`alerts.codes.${rule}`),
+    members.map(nameOf).join(', ') || t('silences.allMembers'), rule === null ? t('silences.allRules') : ruleWords.title(rule),
   ]
   const open = props.withPast && time.isLive && !isOver && !isPlanned ? (alerts.active ?? []) : []
   const quiet = open.filter((alert) => alert.phase === 'firing' && alert.clusterId === props.clusterId && quietUntilMs([silence], alert) !== null)

@@ -6,16 +6,18 @@ import type { SilenceScope } from '../../../../contract/silences'
 import { useClusters, useDerivation } from '../../composables'
 import { Select } from '../../ui'
 import { useRules } from './useRules'
+import { useRuleWords } from './useRuleWords'
 
 const scope = defineModel<SilenceScope>({ required: true })
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
+const ruleWords = useRuleWords()
 const clusters = useClusters()
 const derivation = useDerivation(() => props.clusterId)
 const { rules } = useRules(() => props.clusterId)
 
 const clusterOptions = computed(() => [{ value: props.clusterId, text: clusters.byId(props.clusterId)?.name ?? props.clusterId }, { value: '', text: t('silences.allClusters') }])
-const ruleOptions = computed(() => [{ value: '', text: t('silences.allRules') }, ...(rules.value ?? []).map(({ code }) => ({ value: code, text: t(`alerts.codes.${code}`) }))])
+const ruleOptions = computed(() => [{ value: '', text: t('silences.allRules') }, ...(rules.value ?? []).map(({ code }) => ({ value: code, text: ruleWords.title(code) }))])
 /** A silence may name members that the cluster does not have now. */
 const members = computed(() => {
   const nodes = derivation.value?.topology.nodes ?? []

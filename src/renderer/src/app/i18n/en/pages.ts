@@ -84,11 +84,13 @@ export default {
   alerts: {
     severity: { info: 'info', warning: 'warning', critical: 'critical' },
     codes: {
+      'two-primaries': 'Two primaries', 'standby-astray': 'Standby does not follow',
       'leader-changes': 'Frequent leader changes', 'slow-disk': 'Slow disk', quota: 'Running out of space', 'certificate-expiry': 'Certificate expires', 'clock-offset': 'Clock of a member is off',
       'node-failed': 'Node failed', 'member-damaged': 'Member damaged', 'data-lost': 'Data lost', 'link-failed': 'Link failed', 'high-latency': 'High latency', 'low-availability': 'Low availability', 'no-leader': 'No leader', 'members-disagree': 'Members disagree',
       'quorum-at-risk': 'Quorum at risk', 'quorum-lost': 'Quorum lost', 'replication-lag': 'Replication lag', 'host-away': 'Host not reached', 'host-disk': 'Disk of a host nearly full', 'host-memory': 'Host short of memory', 'host-cpu': 'Host short of CPU', 'host-clock': 'Clock of a host is off', 'engine-alarm': 'Alarm of the engine', misbehaviour: 'Protocol broken',
     },
     codeHints: {
+      'two-primaries': 'More than one member takes writes as primary.', 'standby-astray': 'A standby answers, and gets nothing from the primary.',
       'leader-changes': 'Counted over 15 minutes.', 'slow-disk': 'Most flushes are slow for seconds, or one hangs.', quota: 'A database nears its quota, or a disk is full.', 'certificate-expiry': 'Nobody can connect after that.', 'clock-offset': 'It differs from the clock of this computer.',
       'node-failed': 'A member does not answer.', 'member-damaged': 'A member cannot trust its own data.', 'data-lost': 'A member proves that committed entries are missing.', 'link-failed': 'A member hears nothing from another.', 'high-latency': 'An answer or a round trip takes too long.', 'low-availability': 'Too few members answer.',
       'no-leader': 'No majority agrees on a leader.', 'members-disagree': 'Members contradict each other.', 'quorum-at-risk': 'Losing one more stops writes.', 'quorum-lost': 'Writes have stopped.',

@@ -87,11 +87,13 @@ export default {
   alerts: {
     severity: { info: '信息', warning: '警告', critical: '严重' },
     codes: {
+      'two-primaries': '两个主节点', 'standby-astray': '备库未跟随',
       'leader-changes': '领导者频繁更换', 'slow-disk': '磁盘缓慢', quota: '空间即将用尽', 'certificate-expiry': '证书即将到期', 'clock-offset': '成员时钟偏差',
       'node-failed': '节点故障', 'member-damaged': '成员数据损坏', 'data-lost': '数据丢失', 'link-failed': '链路故障', 'high-latency': '高延迟', 'low-availability': '可用性低', 'no-leader': '没有领导者', 'members-disagree': '成员意见不一',
       'quorum-at-risk': '法定人数有风险', 'quorum-lost': '失去法定人数', 'replication-lag': '复制延迟', 'host-away': '主机未连接', 'host-disk': '主机磁盘将满', 'host-memory': '主机内存不足', 'host-cpu': '主机 CPU 不足', 'host-clock': '主机时钟偏差', 'engine-alarm': '引擎告警', misbehaviour: '违反协议',
     },
     codeHints: {
+      'two-primaries': '不止一个成员在作为主节点接受写入。', 'standby-astray': '备库有应答，但没有从主节点收到数据。',
       'leader-changes': '按 15 分钟统计。', 'slow-disk': '多数刷盘持续数秒缓慢，或有一次刷盘卡住。', quota: '数据库接近配额，或磁盘已满。', 'certificate-expiry': '到期后将无法连接。', 'clock-offset': '与本机时钟不一致。',
       'node-failed': '有成员没有应答。', 'member-damaged': '有成员自身的数据不可信。', 'data-lost': '有成员证明已提交的日志缺失。', 'link-failed': '有成员收不到另一成员的消息。', 'high-latency': '应答或往返耗时过长。', 'low-availability': '应答的成员过少。',
       'no-leader': '没有多数认同同一个领导者。', 'members-disagree': '成员的陈述相互矛盾。', 'quorum-at-risk': '再失去一个就会停止写入。', 'quorum-lost': '写入已停止。',

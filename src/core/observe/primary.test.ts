@@ -1,0 +1,62 @@
+import { expect, test } from 'vitest'
+import { unknown, type GroupObservation, type NodeObservation, type Reading } from '../observation'
+import { answered, expecting, momentOf, NOW, peer, silent } from './cluster.fixture'
+import { DEFAULT_THRESHOLDS, derive, say, type Thresholds } from './index'
+
+function member(id: string, follows: string | null, timeline = 2, more: Partial<GroupObservation> = {}): NodeObservation {
+  const said = answered(id, { rule: 'primary', role: follows === id ? 'primary' : 'standby', leader: follows, fence: { kind: 'pg-timeline', value: BigInt(timeline) } })
+  return { ...said, groups: said.groups.map((group) => ({ ...group, members: unknown('not-reported'), failover: 'manual', ...more })) }
+}
+
+function seen(observations: readonly NodeObservation[], thresholds?: Thresholds) {
+  const { state, sentence, issues, margin } = derive(momentOf(observations, expecting(observations.map(({ nodeId }) => nodeId))), NOW, thresholds)
+  return { state, text: say(sentence), codes: issues.map(({ code }) => code), canLose: margin.canLose, issues }
+}
+
+test('standbys follow directly or through each other', () => {
+  expect(seen([member('n1', 'n1'), member('n2', 'n1'), member('n3', 'n2')])).toMatchObject({
+    state: 'quorate', codes: [], text: 'Writes go on. n1 leads (timeline 2). 2 standbys follow; can lose 2. Failover is manual.',
+  })
+})
+
+test('a standby that is away is one issue', () => {
+  expect(seen([member('n1', 'n1'), member('n2', 'n1'), silent('n3')])).toMatchObject({ state: 'at-risk', codes: ['node-failed'], canLose: 1 })
+})
+
+test('without its primary nothing is written, however many standbys answer', () => {
+  expect(seen([silent('n1', 'refused'), member('n2', null), member('n3', 'n1')])).toMatchObject({
+    state: 'no-quorum', codes: ['node-failed', 'no-leader'], text: 'Writes have stopped. No member is primary, and nothing promotes a standby. n1 refuses connections.',
+  })
+})
+
+test('synchronous standbys bound the margin, and stop writes when too few can confirm', () => {
+  const waiting = (...among: string[]) => member('n1', 'n1', 2, { waitsFor: { count: 1, among } })
+  expect(seen([waiting('n2'), member('n2', 'n1'), member('n3', 'n1')]).canLose).toBe(0)
+  expect(seen([waiting(), silent('n2'), member('n3', 'n1')])).toMatchObject({
+    state: 'no-quorum', codes: ['node-failed', 'quorum-lost'], text: 'Writes have stopped. Every commit of n1 waits for 1 standby, and 0 can confirm. n2 is silent.',
+  })
+})
+
+test('an old primary that takes writes again is named, although a standby still follows it', () => {
+  const { text, codes } = seen([member('n1', 'n1', 1), member('n2', 'n2'), member('n3', 'n1', 1)])
+  expect(text).toBe('Writes go on. n2 leads (timeline 2). n1, n2 each take writes as primary. n1 is still in timeline 1, which timeline 2 has replaced.')
+  expect(codes).toEqual(['two-primaries', 'standby-astray'])
+})
+
+test('a standby on a dead timeline has words of its own', () => {
+  expect(seen([member('n1', null, 1), member('n2', 'n2'), member('n3', 'n2')]).text).toContain('n1 is left behind in timeline 1; n2 writes in timeline 2.')
+})
+
+test('a standby that cannot be asked is named on the word of its primary', () => {
+  expect(seen([member('n1', 'n1', 2, { peers: [{ ...peer('x', 0), name: 'db9' }] })]).text).toContain('It feeds db9, whose address is not known.')
+})
+
+test('a reading is an issue beyond the limit of its rule, once for the whole cluster, and never of a member that is away', () => {
+  const engineRules = { 'e.kept': { severity: 'warning', limit: { value: 1_024, unit: 'bytes' } }, 'e.paused': { severity: 'info', limit: null } } as const
+  const readings: Reading[] = [{ rule: 'e.kept', value: 3_072, subject: 'a' }, { rule: 'e.kept', value: 1_024, subject: 'b' }, { rule: 'e.kept', value: 9_999, about: 'n3' }, { rule: 'e.off' }]
+  const paused: Reading = { rule: 'e.paused', about: null }
+  const { issues } = seen([{ ...member('n1', 'n1'), readings: [...readings, paused] }, { ...member('n2', 'n1'), readings: [paused] }, silent('n3')], { ...DEFAULT_THRESHOLDS, engineRules })
+  expect(issues).toMatchObject([
+    { code: 'node-failed' }, { code: 'e.kept', nodeId: 'n1', sentence: { parameters: { subject: 'a', value: '3 KiB', limit: '1 KiB' } } }, { code: 'e.paused', by: ['n1', 'n2'] },
+  ])
+})

@@ -1,0 +1,96 @@
+/** Pages of a member's HTTP port, read with the cluster's certificates and through its tunnel. Redirects are never followed. */
+import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http'
+import { Agent as HttpsAgent, request as httpsRequest } from 'node:https'
+import { TLSSocket, type DetailedPeerCertificate } from 'node:tls'
+import { gunzipSync } from 'node:zlib'
+import type { Access } from './engine'
+import { ANSWER_BYTES_MAX, CHAIN_LENGTH_MAX } from './limits'
+import { tlsOptionsOf } from './pem'
+import { splitEndpoint } from './transport'
+import { tooLarge, TroubleError } from './trouble'
+
+export interface Page {
+  readonly status: number
+  readonly text: string
+  /** The member's clock in whole seconds; NaN if it is not told. */
+  readonly dateMs: number
+  /** When the first certificate of its chain ends; Infinity without TLS. */
+  readonly certificateEndsAtMs: number
+}
+
+export interface PageOptions {
+  /** Connections are kept, unless each reading is to see the certificate: only a new handshake shows a renewed one. */
+  readonly handshake?: 'once' | 'each-time'
+  /** Of one page, packed and unpacked. */
+  readonly bytesMax?: number
+  /** Sent with each request, as basic authentication. */
+  readonly auth?: Access['auth']
+}
+
+/** A slow page delays no other, as long as fewer than this many are read at once. */
+const CONNECTIONS_MAX = 4
+
+export class PageReader {
+  readonly #endpoint: string
+  readonly #isSecure: boolean
+  readonly #agent: HttpAgent
+  readonly #socketPath: string | undefined
+  readonly #options: PageOptions
+
+  constructor(endpoint: string, { tls, tunnel }: Pick<Access, 'tls' | 'tunnel'>, options: PageOptions = {}) {
+    this.#endpoint = endpoint
+    this.#isSecure = tls !== null
+    this.#socketPath = tunnel?.file
+    this.#options = options
+    this.#agent = tls === null
+      ? new HttpAgent({ keepAlive: true, maxSockets: CONNECTIONS_MAX })
+      : new HttpsAgent({ keepAlive: options.handshake !== 'each-time', maxSockets: CONNECTIONS_MAX, maxCachedSessions: 0, ...tlsOptionsOf(tls, splitEndpoint(endpoint).host) })
+  }
+
+  /** Rejects unless the whole page came in time and within the limit. */
+  async get(path: string, timeoutMs: number): Promise<Page> {
+    const { auth } = this.#options
+    const options = {
+      agent: this.#agent, socketPath: this.#socketPath, headers: { 'accept-encoding': 'gzip' }, signal: AbortSignal.timeout(Math.max(0, Math.ceil(timeoutMs))),
+      ...(auth && { auth: `${auth.user}:${auth.password}` }),
+    }
+    const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+      (this.#isSecure ? httpsRequest : httpRequest)(`${this.#isSecure ? 'https' : 'http'}://${this.#endpoint}${path}`, options, resolve).on('error', reject).on('close', () => { reject(new Error('the connection ended before the answer did')) }).end()
+    })
+    return { status: answer.statusCode ?? 0, dateMs: Date.parse(answer.headers.date ?? ''), certificateEndsAtMs: chainEndOf(answer.socket), text: await this.#textOf(answer) }
+  }
+
+  /** The same for a page that one can do without: null if it did not come, for whatever reason. */
+  read(path: string, timeoutMs: number): Promise<Page | null> {
+    return timeoutMs <= 0 ? Promise.resolve(null) : this.get(path, timeoutMs).catch(() => null)
+  }
+
+  close(): void {
+    this.#agent.destroy()
+  }
+
+  async #textOf(answer: IncomingMessage): Promise<string> {
+    const { bytesMax = ANSWER_BYTES_MAX } = this.#options
+    const parts: Buffer[] = []
+    let bytes = 0
+    for await (const part of answer as AsyncIterable<Buffer>) {
+      bytes += part.length
+      if (bytes > bytesMax) throw new TroubleError(tooLarge(this.#endpoint, bytesMax))
+      parts.push(part)
+    }
+    const body = Buffer.concat(parts)
+    return (answer.headers['content-encoding'] === 'gzip' ? gunzipSync(body, { maxOutputLength: bytesMax }) : body).toString('utf8')
+  }
+}
+
+/** When the first certificate of the peer's chain ends; Infinity without TLS. */
+export function chainEndOf(socket: unknown): number {
+  let endMs = Infinity
+  let certificate: Partial<DetailedPeerCertificate> | undefined = socket instanceof TLSSocket ? socket.getPeerCertificate(true) : undefined
+  // A root is its own issuer.
+  for (let depth = 0; certificate?.valid_to !== undefined && depth < CHAIN_LENGTH_MAX; depth += 1) {
+    endMs = Math.min(endMs, Date.parse(certificate.valid_to))
+    certificate = certificate.issuerCertificate
+  }
+  return endMs
+}

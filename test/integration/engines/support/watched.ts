@@ -1,0 +1,54 @@
+/** A real engine attached to a real console, as a window sees it. */
+import type { Target } from '../../../../src/contract/engines'
+import type { ClusterView } from '../../../../src/contract/clusters'
+import { inWords } from '../../../../src/main/console/words'
+import { startConsole, value } from '../../support/console'
+import { until } from '../../support/until'
+import { PATIENCE_MS } from './servers'
+
+/** They tell how busy the machine of the test is, and nothing about the engine. */
+const OF_THE_MACHINE = ['high-latency', 'slow-disk']
+/** Shortens the wait for an alert to end. */
+const RESOLVE_AFTER_MS = 500
+
+export interface Seen extends ClusterView {
+  /** The sentence at the top, in English. */
+  readonly sentence: string
+}
+
+export type Watched = Awaited<ReturnType<typeof watch>>
+
+/** The console ends with the test. */
+export async function watch(target: Target) {
+  const { client } = await startConsole()
+  const { id: clusterId } = value(await client.call('engines.attach', { name: 'Watched', target }))
+  for (const { code } of value(await client.call('health.rules', { clusterId }))) {
+    value(await client.call('health.setRule', { clusterId, code, enabled: !OF_THE_MACHINE.includes(code), resolveAfterMs: RESOLVE_AFTER_MS }))
+  }
+  const see = async (): Promise<Seen> => {
+    const view = value(await client.call('clusters.view', { clusterId }))
+    return { ...view, sentence: inWords(view.derivation.sentence) }
+  }
+  const alerts = async () => value(await client.call('health.list', { clusterId, resolvedSinceMs: 0, limit: 1_000 }))
+  /** Waits for a condition. If it never holds, the error tells what was seen last. */
+  async function untilSeen(what: string, holds: (seen: Seen) => boolean | Promise<boolean>): Promise<Seen> {
+    try {
+      return await until(what, PATIENCE_MS, async () => {
+        const seen = await see()
+        return (await holds(seen)) && seen
+      })
+    } catch (error) {
+      const { sentence, derivation, moment } = await see()
+      throw new Error([`Never seen: ${what}.`, sentence, ...derivation.issues.map((issue) => inWords(issue.sentence)), ...moment.observations.flatMap(({ reason }) => reason ?? [])].join('\n'), { cause: error })
+    }
+  }
+  return {
+    client, clusterId, see, untilSeen,
+    untilSaid: (sentence: RegExp) => untilSeen(`the sentence ${sentence.source}`, (seen) => sentence.test(seen.sentence)),
+    untilFiring: (code: string) => untilSeen(`the alert ${code}`, async () => (await alerts()).some((alert) => alert.code === code && alert.phase === 'firing')),
+    /** Until all members take part and no alert is open. */
+    untilWell: () => untilSeen('all is well', async ({ derivation }) => derivation.state === 'quorate' && (await alerts()).every(({ phase }) => phase === 'resolved')),
+    /** The codes of the alerts that have fired since then, each once and sorted. */
+    firedSince: async (sinceMs: number) => [...new Set((await alerts()).flatMap(({ code, firedAtMs }) => (firedAtMs !== null && firedAtMs >= sinceMs ? [code] : [])))].sort(),
+  }
+}
