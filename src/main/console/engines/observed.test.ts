@@ -1,0 +1,66 @@
+/** An engine that forgets its members, played by a table of answers. */
+import { expect, onTestFinished, test } from 'vitest'
+import type { Answer, Engine } from './engine'
+import { HINT_RETRY_MS } from './limits'
+import { ObservedCluster } from './observed'
+import { saidWith } from './said'
+import { driverOf } from './session'
+import { refused, TroubleError } from './trouble'
+
+const member = (id: string) => ({ id, name: id, addresses: [`${id}:1`], voter: true })
+const says = (memberId: string, more: Partial<Answer> = {}): Answer => ({ clusterId: 'one', memberId, members: [member(memberId)], said: saidWith({ rttMs: 1, groups: [], version: '1' }), ...more })
+
+function clusterOf(endpoints: string[], answers: Record<string, Answer>) {
+  const [asked, clock] = [[] as string[], { nowMs: 0 }]
+  const engine: Engine = {
+    id: 'toy', name: 'Toy', tls: { scheme: 'toys' }, defaultPort: 1, fields: [], rules: [], greeting: { send: '', pattern: /toy/ }, forgetsMembers: true,
+    driver: async () => driverOf(engine, ({ endpoint }) => ({ read: async () => {
+      asked.push(endpoint)
+      const answer = answers[endpoint]
+      if (answer === undefined) throw new TroubleError(refused(endpoint))
+      return answer
+    } })),
+  }
+  const cluster = new ObservedCluster({ clusterId: 'c', engine, target: { endpoints, tls: null, auth: null }, tls: null, tunnels: null, withheld: null, nowMs: () => clock.nowMs, timeoutMs: 60_000 })
+  onTestFinished(() => cluster.close())
+  return { cluster, asked, clock, seen: () => Object.fromEntries(cluster.moment().observations.map(({ nodeId, reachability }) => [nodeId, reachability])) }
+}
+
+test('hints lead from member to member; one that leads nowhere, or to another cluster, is not shown and is tried seldom', async () => {
+  const { cluster, asked, clock, seen } = clusterOf(['a:1'], { 'a:1': says('a', { hints: ['b:1', 'none:1', 'x:1', 'no endpoint'] }), 'b:1': says('b', { hints: ['c:1'] }), 'c:1': says('c'), 'x:1': says('x', { clusterId: 'other' }) })
+  await cluster.discover()
+  expect(seen()).toEqual({ a: 'ok', b: 'ok', c: 'ok' })
+  expect(asked.filter((each) => each.startsWith('no'))).toEqual(['none:1'])
+  clock.nowMs += HINT_RETRY_MS
+  await cluster.observeAll()
+  expect(asked.filter((each) => each.startsWith('no'))).toHaveLength(2)
+})
+
+test('a member under a second address is one member', async () => {
+  const { cluster, seen } = clusterOf(['a:1'], { 'a:1': says('a', { hints: ['alias:1'] }), 'alias:1': says('a') })
+  await cluster.discover()
+  expect(seen()).toEqual({ a: 'ok' })
+})
+
+test('an address of the user that never answers is shown as a member', async () => {
+  const { cluster, seen } = clusterOf(['a:1', 'b:1'], { 'a:1': says('a') })
+  await cluster.discover()
+  expect(seen()).toEqual({ a: 'ok', 'b:1': 'refused' })
+  expect(cluster.forget('b:1')).toBeNull()
+  expect(cluster.membership.given).toEqual(['a:1'])
+})
+
+test('a member that the engine forgot stays, and can be removed once nobody names it', async () => {
+  const answers: Record<string, Answer> = { 'a:1': says('a', { members: [member('a'), member('b')] }), 'b:1': says('b') }
+  const { cluster, seen } = clusterOf(['a:1'], answers)
+  await cluster.discover()
+  delete answers['b:1']
+  await cluster.observeAll()
+  expect(cluster.forget('b')).toBe('a')
+  answers['a:1'] = says('a')
+  await cluster.observeAll()
+  expect(seen()).toEqual({ a: 'ok', b: 'refused' })
+  expect(cluster.forget('b')).toBeNull()
+  await cluster.observeAll()
+  expect(seen()).toEqual({ a: 'ok' })
+})
