@@ -64,7 +64,13 @@ export interface Position {
   /** What the count is counted in: a cluster id, a timeline, a replication id. */
   readonly lineage: string
   readonly value: bigint
+  /** How the engine writes it, where that is not the bare number. `lsn`: both halves of its 64 bits in hexadecimal, as `5/8A3F21C8`. */
+  readonly notation?: 'lsn'
 }
+
+/** As the engine itself writes it. */
+export const positionLabel = ({ value, notation }: Position): string =>
+  (notation === 'lsn' ? `${(value >> 32n).toString(16)}/${BigInt.asUintN(32, value).toString(16)}`.toUpperCase() : value.toString())
 
 export interface MemberClaim {
   readonly id: string
@@ -103,16 +109,40 @@ export interface Lag {
   readonly basis: 'leader-progress' | 'self-report-difference' | 'server-computed'
 }
 
+/** What a write goes through on its way to a follower, in this order. */
+export const STAGES = ['sent', 'written', 'flushed', 'applied'] as const
+export type Stage = (typeof STAGES)[number]
+
+/** Whether commits wait for a standby: each does · it is one of several, of which enough have to confirm · it steps in if a `sync` one fails · none does. */
+export type SyncState = 'sync' | 'quorum' | 'potential' | 'async'
+
 export interface PeerObservation {
   readonly id: string
   /** What the reporter calls a peer that is no known member. */
   readonly name?: string
-  readonly stage: 'sent' | 'written' | 'flushed' | 'applied'
+  readonly stage: Stage
   /** The last position the reporter knows this peer to hold at that stage. */
   readonly position: Measured<Position>
   readonly lag: Lag
   /** The protocol's own word for the flow to this peer: probe, replicate, snapshot, streaming, catchup... */
   readonly flow: Measured<string>
+  /** Its position at each stage that the engine tells apart. Left out if `stage` is the only one. */
+  readonly stages?: { readonly [Each in Stage]?: Measured<Position> }
+  /** By the rule 'primary'. Left out if the engine does not tell. */
+  readonly sync?: SyncState
+}
+
+/** A promise of a member to keep its log until one reader has it, also while that reader is away. */
+export interface SlotObservation {
+  readonly name: string
+  /** Its reader takes the log as it is, or the changes decoded from it. */
+  readonly kind: 'physical' | 'logical'
+  /** Of a logical slot: whose changes it gives. */
+  readonly database?: string
+  readonly isActive: boolean
+  readonly keptBytes: Measured<bigint>
+  /** `at-risk`: the member is about to give up log that the reader still needs. `lost`: it has done so. */
+  readonly state: 'kept' | 'at-risk' | 'lost'
 }
 
 /**
@@ -182,6 +212,8 @@ export interface GroupObservation {
   readonly failover?: 'automatic' | 'manual' | 'paused'
   /** By the rule 'primary', said by the primary. Left out if commits go on without any standby. */
   readonly waitsFor?: Confirmation
+  /** Left out if the engine has no slots. */
+  readonly slots?: readonly SlotObservation[]
   /** With a route, the voters of `members` are the configuration, in its order. A member that is left out or joins has the role `learner`. */
   readonly route?: Route
   /** This group holds no data: it decides who belongs to the other group of the cluster. */

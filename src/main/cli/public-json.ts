@@ -27,7 +27,8 @@ function publicGroup(group: GroupObservation) {
     fence: measured(fence, publicFence),
     members: measured(members, (list) => list.map(({ id, name, address, voter, witness, half }) => ({ id, name, address, voter, ...(witness === true ? { witness } : {}), ...(half === undefined ? {} : { half }) }))),
     log: { firstAvailable: log.firstAvailable, last: log.last, persisted: log.persisted, committed: log.committed, applied: log.applied },
-    peers: peers.map(({ id, stage, position, lag, flow }) => ({ id, stage, position, lag, flow })),
+    peers: peers.map(({ id, name, stage, position, lag, flow, stages, sync }) => ({ id, ...(name === undefined ? {} : { name }), stage, position, lag, flow, ...(stages && { stages }), ...(sync && { sync }) })),
+    ...(group.slots && { slots: group.slots }),
     ...(refill === undefined ? {} : { refill }),
     ...(route && { route }), ...(purpose && { purpose }), ...(store && { store }), ...(kind && { kind }), ...(failover && { failover }), ...(waitsFor && { waitsFor }),
   }
