@@ -62,10 +62,11 @@ const VERIFICATIONS = ['full', 'ca', 'none'] as const
 export type Verification = (typeof VERIFICATIONS)[number]
 
 /** The address of members, as the engine writes it. */
-export function addressOf({ id, tls }: Pick<EngineDescription, 'id' | 'tls'>, hosts: string, isSecure: boolean): string {
-  if (!isSecure) return `${id}://${hosts}`
+export function addressOf({ id, tls }: Pick<EngineDescription, 'id' | 'tls'>, hosts: string, secure: boolean | Verification): string {
+  if (secure === false) return `${id}://${hosts}`
   if ('scheme' in tls) return `${tls.scheme}://${hosts}`
-  return `${id}://${hosts}?${tls.parameter}=${Object.keys(tls.values).find((value) => tls.values[value] === 'full') ?? ''}`
+  const valueFor = (verify: unknown): string | undefined => Object.keys(tls.values).findLast((value) => tls.values[value] === verify)
+  return `${id}://${hosts}?${tls.parameter}=${valueFor(secure) ?? valueFor('full') ?? ''}`
 }
 
 const hostText = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(1_024))

@@ -12,7 +12,7 @@ import { questionsHere } from './attend'
 import { failed, printed, type Outcome } from './outcome'
 import { observationJson } from './public-json'
 import { observationTable } from './table'
-import type { ObserveTarget } from './target'
+import type { AddressTarget, ObserveTarget } from './target'
 import { watch, type Look, type Observed, type Watcher } from './watch'
 
 export interface ObserveOptions {
@@ -31,29 +31,35 @@ export interface ObserveOptions {
 type Use = (look: Look) => Promise<Outcome>
 
 /** Where the members are reached through another host, that one is connected to first: if it is not reached, no member is. */
-async function observeAt(target: Target, { timeoutMs, acceptNew, allowCommands, dataDirectory }: ObserveOptions, use: Use): Promise<Outcome> {
-  if (target.via === undefined) return observeMembers(target, timeoutMs, null, use)
+async function observeAt(address: AddressTarget, { timeoutMs, acceptNew, allowCommands, dataDirectory }: ObserveOptions, use: Use): Promise<Outcome> {
+  const { target } = address
+  if (target.via === undefined) return observeMembers(address, timeoutMs, null, use)
   removeDeadTunnels()
   const network = openNetwork({ config: target.sshConfig ?? null, questions: questionsHere(allowCommands, dataDirectory), acceptNew })
   try {
     const tunnels = new Tunnels(network, target.via)
     const reached = await tunnels.reach()
-    return reached.ok ? await observeMembers(target, timeoutMs, tunnels, use) : failed(reached.error)
+    return reached.ok ? await observeMembers(address, timeoutMs, tunnels, use) : failed(reached.error)
   } finally {
     network.close()
   }
 }
 
-async function observeMembers(target: Target, timeoutMs: number, tunnels: Tunnels | null, use: Use): Promise<Outcome> {
+async function observeMembers({ target, ifAsked }: AddressTarget, timeoutMs: number, tunnels: Tunnels | null, use: Use): Promise<Outcome> {
   const engine = present(engineOf(target), 'an address was made for an engine of the list')
   const tls = await loadTls(target.tls, Date.now())
   if (!tls.ok) return failed(tls.error)
   const cluster = new ObservedCluster({ clusterId: engine.id, engine, target, tls: tls.value, tunnels, withheld: null, nowMs: Date.now, timeoutMs })
-  const written = addressOf(engine, target.endpoints.join(','), target.tls !== null)
+  const written = addressOf(engine, target.endpoints.join(','), target.tls === null ? false : (target.tls.verify ?? true))
   // A round lasts as long as its slowest member: the words of the others are not stale for that.
   const thresholds = { ...DEFAULT_THRESHOLDS, ...engineLimits(engine.rules), staleAfterMs: DEFAULT_THRESHOLDS.staleAfterMs + timeoutMs }
   let earlier = NOTHING_EARLIER
   try {
+    if (ifAsked !== undefined) await cluster.discover()
+    if (ifAsked !== undefined && cluster.moment().observations.some(({ reachability }) => reachability === 'auth-failed')) {
+      cluster.close()
+      return await observeMembers({ kind: 'address', target: { ...target, auth: ifAsked } }, timeoutMs, tunnels, use)
+    }
     return await use(async () => {
       await cluster.discover()
       const identity = { target: written, id: cluster.membership.engineClusterId ?? 'unknown', name: written, engine: cluster.engine }
@@ -125,5 +131,5 @@ function tell(observed: Result<Observed>, options: ObserveOptions): Outcome {
 
 export function observe(target: ObserveTarget, options: ObserveOptions): Promise<Outcome> {
   const use: Use = async (look) => (options.watcher === null ? tell(await look(), options) : watch(look, options.json, options.watcher))
-  return target.kind === 'address' ? observeAt(target.target, options, use) : observeNamed(target.name, options.dataDirectory, use)
+  return target.kind === 'address' ? observeAt(target, options, use) : observeNamed(target.name, options.dataDirectory, use)
 }

@@ -14,6 +14,7 @@ import { failed, type Outcome } from './outcome'
 import { probeCommand } from './probe/probe-command'
 import { parseInteger } from './quantities'
 import { simCommand } from './sim'
+import { EXAMPLE_ADDRESS } from './target'
 import { hostsCommand, sshDebugCommand } from './hosts-command'
 
 export interface ServeRequest {
@@ -78,7 +79,7 @@ export async function runProgram(argv: readonly string[], options: ProgramOption
     .addCommand(maelstromCommand(finish))
     .addHelpText('after', `
 Examples:
-  $ quorate observe etcd://127.0.0.1:2379
+  $ quorate observe ${EXAMPLE_ADDRESS}
   $ quorate incidents --since 2h
   $ quorate cluster up
   $ quorate data put greeting hello

@@ -1,13 +1,22 @@
-/** What `observe` is pointed at. */
+/** What `observe` and `cluster attach` are pointed at, and the options that go with an address. */
+import { readFile } from 'node:fs/promises'
+import type { Command } from 'commander'
 import * as v from 'valibot'
-import { addressOf, endpointSchema, targetSchema, type EngineDescription, type Target } from '../../contract/engines'
+import { targetOfDraft, type Draft } from '../../contract/attaching'
+import { addressOf, endpointSchema, targetSchema, type Target } from '../../contract/engines'
 import { fail, ok, type Result } from '../../core/base'
-import { KNOWN_ENGINES } from '../console/engines'
+import { draftOfAddress, ENGINES, exampleOf, notationsOf, splitAddress, type Address, type Engine } from '../console/engines'
+import { sshOptions, type GivenSshOptions } from './ssh-options'
+import { columns } from './table'
 
-export type ObserveTarget =
-  | { readonly kind: 'address'; readonly target: Target }
-  /** The name or id of a cluster that a running console knows. */
-  | { readonly kind: 'named'; readonly name: string }
+export interface AddressTarget {
+  readonly kind: 'address'
+  readonly target: Target
+  /** A password that only lies in the environment, with the engine's usual user. It may be meant for another cluster, so it is sent only after a member has asked for one. */
+  readonly ifAsked?: Target['auth']
+}
+/** `named`: the name or id of a cluster that a running console knows. */
+export type ObserveTarget = AddressTarget | { readonly kind: 'named'; readonly name: string }
 
 export interface TargetOptions {
   readonly ca?: string
@@ -21,48 +30,74 @@ export interface TargetOptions {
 }
 
 const usage = (message: string, hint: string) => fail('usage', message, hint)
-const exampleOf = ({ id, defaultPort: port }: EngineDescription): string => `For example: quorate observe ${id}://10.0.0.1:${String(port)},10.0.0.2:${String(port)}`
-const EXAMPLE = KNOWN_ENGINES.slice(0, 1).map(exampleOf).join('')
+export const EXAMPLE_ADDRESS = exampleOf(ENGINES[0])
+const EXAMPLE = `For example: quorate observe ${EXAMPLE_ADDRESS}`
+const NO_SECRETS = usage('User and password do not belong in the target, where others can read them.', 'Use --user with --password-file or QUORATE_PASSWORD.')
 
-/** The address in place of an HTTP one. */
-const asEngines = (secure: boolean, rest: string): string => KNOWN_ENGINES.map((engine) => addressOf(engine, rest, secure)).join(' or ')
+export const ADDRESSES_HELP = `Addresses (one member is enough; several are parted by commas):\n${columns(ENGINES.map((engine) => [`  ${engine.name}`, notationsOf(engine)]))}`
 
-const withPort = (endpoint: string, port: number): string => (/^(\[[^\]]*\]|[^:]*)$/.test(endpoint) ? `${endpoint}:${String(port)}` : endpoint)
-
-/** `engine://host[:port][,host[:port]…]`, with the engine's other scheme for TLS, or the name of a cluster. */
-export function parseTarget(text: string, options: TargetOptions): Result<ObserveTarget, 'usage'> {
-  const match = /^([a-z][a-z0-9+.-]*):\/\/(.*)$/i.exec(text.trim())
-  if (match === null) {
-    if (text.trim() === '') return usage('The target is empty.', EXAMPLE)
-    const given = Object.entries(options).find(([, value]) => value !== undefined)
-    if (given !== undefined) return usage(`--${given[0].replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)} goes with an address; ${text} is the name of a cluster.`, EXAMPLE)
-    return ok({ kind: 'named', name: text.trim() })
-  }
-  const scheme = (match[1] ?? '').toLowerCase()
-  const engine = KNOWN_ENGINES.find(({ id, tls }) => scheme === id || ('scheme' in tls && scheme === tls.scheme))
-  if (engine === undefined) return usage(`Quorate knows no ${scheme}:// addresses.`, /^https?$/.test(scheme) ? `Write ${asEngines(scheme === 'https', match[2] ?? '')}` : EXAMPLE)
-  const rest = (match[2] ?? '').replace(/\/$/, '')
-  if (rest.includes('@')) return usage('User and password do not belong in the target, where others can read them.',
-    'Use --user with --password-file or QUORATE_PASSWORD.')
-  return targetAt(engine, scheme !== engine.id, rest, options)
+function unknownScheme({ scheme, hosts }: Address): Result<never, 'usage'> {
+  const overHttp = /^https?$/.test(scheme) ? ENGINES.filter(({ greeting }) => 'path' in greeting) : []
+  const usual = overHttp.filter(({ defaultPort }) => hosts[0]?.endsWith(`:${String(defaultPort)}`))
+  const written = (usual.length > 0 ? usual : overHttp).map((engine) => addressOf(engine, hosts.join(','), scheme === 'https'))
+  return usage(`Quorate knows no ${scheme}:// addresses.`, written.length > 0 ? `Write ${written.join(' or ')}` : `It knows ${ENGINES.map(({ id }) => `${id}://`).join(', ')}.`)
 }
 
-function targetAt(engine: EngineDescription, secure: boolean, hosts: string, options: TargetOptions): Result<ObserveTarget, 'usage'> {
-  const { ca, cert, key, serverName, user, password, via, sshConfig } = options
-  const certificates = [ca, cert, key, serverName].some((each) => each !== undefined)
-  if (!secure && certificates) return usage(`Certificates are given, but the target is ${engine.id}:// without TLS.`, `Write ${addressOf(engine, hosts, true)}`)
-  if ((cert === undefined) !== (key === undefined)) return usage('--cert and --key belong together.', 'Give both, or neither.')
-  if (user !== undefined && password === undefined) return usage(`There is no password for ${user}.`,
-    'Give --password-file FILE, or set QUORATE_PASSWORD.')
-  if (sshConfig !== undefined && via === undefined) return usage('--ssh-config is given, and no host to go through.', 'Name the host with --via HOST.')
-  const candidate: Target = {
-    engine: engine.id, endpoints: hosts.split(',').map((each) => withPort(each.trim(), engine.defaultPort)),
-    tls: secure ? { ca: ca ?? null, certificate: cert ?? null, key: key ?? null, serverName: serverName ?? null } : null,
-    auth: user === undefined ? null : { user, password: password ?? '' },
-    ...(via !== undefined && { via }), ...(sshConfig !== undefined && { sshConfig }),
+/** An engine's address, or the name of a cluster. `lying` is the password of the environment. */
+export function parseTarget(text: string, options: TargetOptions, lying?: string): Result<ObserveTarget, 'usage'> {
+  const address = splitAddress(text, ENGINES)
+  if (address === null) {
+    if (text.trim() === '') return usage('The target is empty.', EXAMPLE)
+    const given = Object.keys(options)[0]?.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`).replace('password', 'password-file')
+    return given === undefined ? ok({ kind: 'named', name: text.trim() }) : usage(`--${given} goes with an address; ${text} is the name of a cluster.`, EXAMPLE)
   }
+  if (address.credentials !== null || address.parameters.some(([name]) => /pass|token/i.test(name))) return NO_SECRETS
+  const engine = ENGINES.find((each) => each === address.engine)
+  if (engine === undefined) return unknownScheme(address)
+  const said = draftOfAddress(engine, address)
+  if (!said.ok) return said
+  const [unknown] = said.value.ignored ?? []
+  if (unknown !== undefined) return usage(`An address of ${engine.name} takes no ?${unknown}.`, `Write ${notationsOf(engine)}`)
+  const { cert, via, sshConfig, ...given } = options
+  if (sshConfig !== undefined && via === undefined) return usage('--ssh-config is given, and no host to go through.', 'Name the host with --via HOST.')
+  const draft: Draft = { ...said.value, ...given, ...(cert !== undefined && { certificate: cert }) }
+  const made = targetOf(engine, draft.user !== undefined && lying !== undefined ? { password: lying, ...draft } : draft, { ...(via !== undefined && { via }), ...(sshConfig !== undefined && { sshConfig }) })
+  if (!made.ok) return made
+  const ifAsked = made.value.auth === null && lying !== undefined ? targetOfDraft({ password: lying }, engine.defaultUser).auth : null
+  return ok({ kind: 'address', target: made.value, ...(ifAsked && { ifAsked }) })
+}
+
+function targetOf(engine: Engine, draft: Draft, way: Pick<Target, 'via' | 'sshConfig'>): Result<Target, 'usage'> {
+  const { ca, certificate, key, serverName, user, password } = draft
+  const candidate = { ...targetOfDraft(draft, engine.defaultUser), ...way }
+  if (candidate.tls === null && [ca, certificate, key, serverName].some((each) => each !== undefined)) {
+    return usage(`Certificates are given, but the target is ${engine.id}:// without TLS.`, `Write ${addressOf(engine, candidate.endpoints.join(','), true)}`)
+  }
+  if ((certificate === undefined) !== (key === undefined)) return usage('--cert and --key belong together.', 'Give both, or neither.')
+  if (user !== undefined && password === undefined && engine.needsPassword === true) return usage(`There is no password for ${user}.`, 'Give --password-file FILE, or set QUORATE_PASSWORD.')
+  if (password !== undefined && candidate.auth === null) return usage('A password is given, and no user.', 'Name the user with --user NAME.')
   const parsed = v.safeParse(targetSchema, candidate)
-  if (parsed.success) return ok({ kind: 'address', target: parsed.output })
+  if (parsed.success) return ok(parsed.output)
   const wrong = candidate.endpoints.find((endpoint) => !v.safeParse(endpointSchema, endpoint).success)
   return usage(wrong === undefined ? `The target is not valid: ${parsed.issues[0].message}.` : `${wrong} is not host:port.`, EXAMPLE)
+}
+
+export interface GivenTargetOptions extends GivenSshOptions, Omit<TargetOptions, 'password' | 'sshConfig'> {
+  readonly passwordFile?: string
+}
+
+export const withTargetOptions = (command: Command): Command => command
+  .option('--ca <file>', 'certificate authority of the cluster (PEM)')
+  .option('--cert <file>', 'client certificate (PEM)').option('--key <file>', 'its private key (PEM)')
+  .option('--server-name <name>', "the name to verify in the members' certificates, where it differs from the host")
+  .option('--user <name>', 'a user of the cluster').option('--password-file <file>', 'file with the password; else QUORATE_PASSWORD is taken')
+  .option('--via <host>', 'reach all members through this host of your SSH configuration; their addresses hold there')
+
+/** The password comes from a file, else from QUORATE_PASSWORD; never from an argument, which other users of the machine can see. */
+export async function readTarget(text: string, options: GivenTargetOptions, environment: NodeJS.ProcessEnv): Promise<Result<ObserveTarget, 'usage'>> {
+  const { ca, cert, key, serverName, user, via, passwordFile } = options
+  const read = passwordFile === undefined ? undefined : await readFile(passwordFile, 'utf8').catch((error: unknown) => error as Error)
+  if (read instanceof Error) return usage(`The password file cannot be read: ${read.message}.`, 'Give a file that holds the password on one line.')
+  const given = { ca, cert, key, serverName, user, password: read?.replace(/\r?\n$/, ''), via, sshConfig: sshOptions(options).sshConfig }
+  return parseTarget(text, Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)), environment['QUORATE_PASSWORD'])
 }

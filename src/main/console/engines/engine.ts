@@ -54,6 +54,12 @@ export interface Expected extends EngineDescription {
    * as Latin-1: none if the member speaks first.
    */
   readonly greeting: ({ readonly path: string } | { readonly send: string }) & { readonly pattern: RegExp }
+  /** Further schemes that mean the same as `id://`. */
+  readonly otherSchemes?: readonly string[]
+  /** The engine's own names for parameters of an address: each stands for one of the `fields` or `options`. */
+  readonly synonyms?: Readonly<Record<string, string>>
+  /** No user gets in without a password. */
+  readonly needsPassword?: true
   /** A connection begins in plain text, and the driver turns it into TLS. */
   readonly startsPlain?: true
   /** The engine has no agreed list of members, or drops the dead from it. So members stay known until the user removes them. */

@@ -15,12 +15,13 @@ import { recordSchema, sealSecrets, secretsOf, withoutSecrets, type EngineRecord
 import { engineOf, KNOWN_ENGINES } from './table'
 import { unknownEngine } from './trouble'
 
+export { draftOfAddress, exampleOf, notationsOf, splitAddress, type Address } from './address'
 export type { Engine } from './engine'
 export { ObservedCluster } from './observed'
 export { loadTls } from './pem'
 export type { EnginesPorts, Tunnels } from './ports'
 export { probe } from './probe'
-export { engineOf, KNOWN_ENGINES } from './table'
+export { engineOf, ENGINES, KNOWN_ENGINES } from './table'
 
 /** Attached clusters at one console. */
 const CLUSTERS_MAX = 200
