@@ -200,6 +200,8 @@ export interface GroupObservation {
   readonly kind?: GroupKind
   /** Left out: 'majority'. */
   readonly rule?: QuorumRule
+  /** How many votes a decision takes, if that is more than the rule says. */
+  readonly needed?: number
   readonly role: Measured<Role>
   readonly fence: Measured<Fence>
   /** Whom this member takes for the leader; null where it says that there is none. */

@@ -273,9 +273,10 @@ export const primaryIn = ({ reign, byId }: Pick<Survey, 'reign' | 'byId'>): Voic
 
 function electoratesOf(voters: readonly Voice[], rule: QuorumRule): readonly Electorate[] {
   const halves = voters.some(({ half }) => half !== undefined) ? (['incoming', 'outgoing'] as const) : [null]
+  const said = voters.reduce((most, { group }) => Math.max(most, group?.needed ?? 0), 0)
   return halves.map((other) => {
     const ids = voters.flatMap(({ id, half }) => (half === other ? [] : [id]))
-    return { ids, needed: quorumSize(rule, ids) }
+    return { ids, needed: Math.max(said, quorumSize(rule, ids)) }
   })
 }
 
