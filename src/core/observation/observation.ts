@@ -206,6 +206,11 @@ export interface GroupObservation {
   readonly fence: Measured<Fence>
   /** Whom this member takes for the leader; null where it says that there is none. */
   readonly leaderId: Measured<string | null>
+  /**
+   * The member is in step with an elected leader, and does not tell which. Its fence is that of its last entry, so the leader's may be later.
+   * Standbys need no such word: one that does not name its source follows the member that lists it among its `peers`.
+   */
+  readonly followsUnnamed?: true
   readonly members: Measured<readonly MemberClaim[]>
   readonly log: LogObservation
   readonly peers: readonly PeerObservation[]

@@ -40,7 +40,7 @@ export function disagreementsOf(survey: Survey): Disagreement[] {
     if (!isUnknown(word)) tell(leader, word, id)
     const list = membersText(survey, group)
     if (!isUnknown(list)) tell(members, list, id)
-    if (isUnknown(group.fence)) continue
+    if (isUnknown(group.fence) || group.followsUnnamed === true) continue
     const views: Views = fences.get(group.fence.kind) ?? new Map<string, string[]>()
     tell(views, fenceLabel(group.fence), id)
     fences.set(group.fence.kind, views)

@@ -88,6 +88,8 @@ export function lagReadings(survey: Survey): LagReading[] {
     .filter((voice) => voice.id !== leader.id)
     .map((voice) => {
       const peer = peers.get(voice.id)
+      // A primary may tell whom it feeds without telling how far.
+      if (rule === 'primary' && peer?.lag.basis === 'self-report-difference') return { ...compared(voice, leader), flow: peer.flow }
       return peer === undefined ? compared(voice, leader) : told(voice, leader.id, leader.observation.atMs, peer)
     })
 }

@@ -13,7 +13,7 @@ function isKnownDown(voice: Voice, othersAnswer: boolean): boolean {
 /** It may well take part without the console knowing. */
 function isBlindSpot(voice: Voice, othersAnswer: boolean): boolean {
   if (!voice.answering) return !isKnownDown(voice, othersAnswer)
-  return voice.group === null || (typeof voice.group.leaderId === 'object' && voice.group.leaderId !== null)
+  return voice.group === null || (voice.group.rule !== 'primary' && typeof voice.group.leaderId === 'object' && voice.group.leaderId !== null)
 }
 
 /** Voters that agree on a leader who does not deny it. */
@@ -65,7 +65,9 @@ export function stateOf(survey: Survey, earlier: { readonly everLed: boolean }):
   if (voters.every((voice) => voice.stale)) return 'unknown'
   const answering = voters.filter((voice) => voice.answering).length
   if (rule === 'primary' && survey.reign !== null) return 'no-quorum'
-  if (answering > 0 && typeof rule !== 'object' && rule !== 'primary' && deciders === null && !earlier.everLed && !hasBeenLed(survey.moment)) return 'starting'
+  // Members that tell nothing of their logs may have had many leaders.
+  const mayBeNew = voters.some(({ answering: answers, group }) => answers && (group === null || !isUnknown(group.log.last) || !isUnknown(group.log.committed)))
+  if (mayBeNew && typeof rule !== 'object' && rule !== 'primary' && deciders === null && !earlier.everLed && !hasBeenLed(survey.moment)) return 'starting'
   const blind = voters.filter((voice) => isBlindSpot(voice, answering > 0)).map(({ id }) => id)
   return blind.length > 0 && spareAmong(survey.electorates, new Set([...agreeingIn(survey), ...blind])) >= 0 ? 'unknown' : 'no-quorum'
 }

@@ -240,9 +240,19 @@ function reignAlong(lineup: Lineup, voters: readonly Voice[], silentAfterMs: num
   return { leaderId, fence: lineup.fence, agreeing: new Set(agreeing.map(({ id }) => id)), denied: false }
 }
 
+/** The word of the member that says that it leads in the highest fence, unless the follower holds entries of a later one. */
+function unnamedLeaderOf({ fence }: GroupObservation, voters: readonly Voice[]): GroupObservation | null {
+  let best: { readonly group: GroupObservation | null; readonly fence: Measured<Fence> } = { group: null, fence }
+  for (const { group } of voters) {
+    if (group !== null && leads(group) && !isUnknown(group.fence) && !isUnknown(best.fence) && (compareFences(group.fence, best.fence) ?? -1) >= 0) best = { group, fence: group.fence }
+  }
+  return best.group
+}
+
 function reignOf(voters: readonly Voice[], byId: ReadonlyMap<string, Voice>, rule: QuorumRule): Reign | null {
   const groups = new Map<string, { leaderId: string; fence: Measured<Fence>; agreeing: Set<string> }>()
-  for (const { id, group } of voters) {
+  for (const { id, group: own } of voters) {
+    const group = own?.followsUnnamed === true ? unnamedLeaderOf(own, voters) : own
     if (group === null || isUnknown(group.leaderId) || group.leaderId === null) continue
     const key = `${isUnknown(group.fence) ? '' : fenceText(group.fence)} ${group.leaderId}`
     const known = groups.get(key) ?? { leaderId: group.leaderId, fence: group.fence, agreeing: new Set<string>() }
@@ -259,7 +269,9 @@ function reignOfPrimary(voters: readonly Voice[], byId: Survey['byId']): Reign |
   const follows = (voice: Voice | undefined, primary: Voice, hops: number): boolean => {
     const group = voice?.group ?? null
     if (voice === primary || group === null) return voice === primary
-    return hops > 0 && !leads(group) && typeof group.leaderId === 'string' && follows(byId.get(group.leaderId), primary, hops - 1)
+    if (hops === 0 || leads(group) || group.leaderId === null) return false
+    const source = isUnknown(group.leaderId) ? voters.find((each) => each.group?.peers.some(({ id }) => id === voice?.id)) : byId.get(group.leaderId)
+    return follows(source, primary, hops - 1)
   }
   const reigns = voters.flatMap((primary): Reign[] => {
     if (primary.group === null || !leads(primary.group)) return []

@@ -29,7 +29,7 @@ function publicGroup(group: GroupObservation) {
     log: { firstAvailable: log.firstAvailable, last: log.last, persisted: log.persisted, committed: log.committed, applied: log.applied },
     peers: peers.map(({ id, name, stage, position, lag, flow, stages, sync }) => ({ id, ...(name === undefined ? {} : { name }), stage, position, lag, flow, ...(stages && { stages }), ...(sync && { sync }) })),
     ...(group.slots && { slots: group.slots }),
-    ...(refill === undefined ? {} : { refill }),
+    ...(refill === undefined ? {} : { refill }), ...(group.followsUnnamed && { followsUnnamed: true }),
     ...(route && { route }), ...(purpose && { purpose }), ...(store && { store }), ...(kind && { kind }), ...(failover && { failover }), ...(waitsFor && { waitsFor }),
   }
 }
