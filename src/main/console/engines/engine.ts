@@ -13,9 +13,10 @@ import type { Trouble } from './trouble'
 export type About = Pick<NodeObservation, 'clusterId' | 'nodeId' | 'name' | 'atMs' | 'source'>
 
 export interface Answer {
-  /** The engine's own id of the cluster that the member belongs to; any constant if the engine has none. */
-  readonly clusterId: string
-  readonly memberId: string
+  /** The engine's own id of the cluster that the member belongs to; any constant if the engine has none. Null if the member cannot tell it now. */
+  readonly clusterId: string | null
+  /** Null if the member does not tell who it is. Its endpoint then stands for it, unless it names `members`: these are asked in its place. */
+  readonly memberId: string | null
   /** The members as this one knows them; null if it does not tell. */
   readonly members: readonly KnownMember[] | null
   /** Endpoints at which further members may answer. Each is tried, and shown only once a member of this cluster has answered there. */

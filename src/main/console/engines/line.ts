@@ -72,6 +72,15 @@ export class Line {
     return this.#hold(new PageReader(this.endpoint.replace(/\d+$/, String(port)), { tls: isPlain ? null : this.access.tls, tunnel }, options))
   }
 
+  /** A line to another host that is reached in the same way. It ends with this line at the latest. */
+  beside(endpoint: string): Line {
+    const tunnel = this.access.tunnels?.open(splitEndpoint(endpoint)) ?? null
+    const other = new Line(endpoint, { ...this.access, tunnel })
+    if (tunnel !== null) other.#hold(tunnel)
+    other.#hold({ close: () => void this.#open.delete(other) })
+    return this.#hold(other)
+  }
+
   /** Counts the bytes of the next answer from 0. */
   beginRound(): void {
     this.#bytes = 0

@@ -20,7 +20,7 @@ export interface Membership {
   /** As the user gave them. */
   readonly given: readonly string[]
   readonly members: readonly KnownMember[]
-  /** Which member last answered at a given endpoint. */
+  /** Which member last answered at a given endpoint, or `ENTRANCE`. */
   readonly answeredAt: Readonly<Record<string, string>>
   /** What each member last said the members are: ids, voters marked. */
   readonly lists: Readonly<Record<string, readonly { readonly id: string; readonly voter: boolean }[]>>
@@ -38,6 +38,8 @@ export interface Place {
 
 const NODE_ID_CHARACTERS_MAX = 64
 const ADDRESSES_MAX = 8
+/** A given endpoint that led to the members, without telling which of them answers there. */
+const ENTRANCE = '(entrance)'
 export const endpointId = (endpoint: string): string => endpoint.slice(-NODE_ID_CHARACTERS_MAX)
 
 export const canonical = (endpoint: string): string => endpoint.toLowerCase().replace(/^(localhost|\[::1\]):/, '127.0.0.1:')
@@ -111,7 +113,7 @@ function confirmedList(lists: Membership['lists']): List | null {
 
 export interface Heard {
   readonly endpoint: string
-  readonly clusterId: string
+  readonly clusterId: string | null
   readonly memberId: string
   /** Null if it does not tell. */
   readonly members: readonly KnownMember[] | null
@@ -123,7 +125,10 @@ function withList(membership: Membership, teller: string, told: readonly KnownMe
   const confirmedIds = confirmed === null ? null : new Set(confirmed.map((each) => each.id))
   const current = told.filter((member) => confirmedIds?.has(member.id) === true || !membership.removed.includes(member.id))
   const toldById = new Map(current.map((member) => [member.id, member]))
-  const kept = membership.members.map((member) => toldById.get(member.id) ?? member)
+  const kept = membership.members.map((member) => {
+    const now = toldById.get(member.id) ?? member
+    return now.addresses.length === 0 ? { ...now, addresses: member.addresses } : now
+  })
   const added = [...toldById.values()].filter((member) => !membership.members.some((each) => each.id === member.id))
   const all = [...kept, ...added]
   const members = confirmedIds === null ? all : all.filter((member) => confirmedIds.has(member.id))
@@ -159,12 +164,21 @@ export function without(membership: Membership, nodeId: string): Membership {
   return { ...membership, given, members: membership.members.filter(({ id }) => id !== nodeId), answeredAt: Object.fromEntries(Object.entries(membership.answeredAt).filter(([, id]) => id !== nodeId)) }
 }
 
+/** What is known after the members were named at an endpoint that does not tell whose it is. */
+export function afterEntrance(membership: Membership, { endpoint, clusterId, members: told }: Omit<Heard, 'memberId'>): Membership {
+  if (told === null || told.length === 0 || !membership.given.includes(endpoint)) return membership
+  const members = [...membership.members, ...told.filter(({ id }) => !membership.members.some((each) => each.id === id))].slice(0, MEMBERS_MAX)
+  return { ...membership, members, engineClusterId: membership.engineClusterId ?? clusterId, answeredAt: { ...membership.answeredAt, [endpoint]: ENTRANCE } }
+}
+
 /** What is known after one member answered. The very same object where nothing changed. */
 export function afterAnswer(membership: Membership, answer: Heard, forgetsMembers = false): Membership {
   const isGiven = membership.given.includes(answer.endpoint)
   const located: Membership = {
     ...membership,
     engineClusterId: membership.engineClusterId ?? answer.clusterId,
+    // A member that announces no address is asked where a hint has led to it.
+    members: membership.members.map((each) => (each.id === answer.memberId && each.addresses.length === 0 && !isGiven ? { ...each, addresses: [answer.endpoint] } : each)),
     answeredAt: isGiven ? { ...membership.answeredAt, [answer.endpoint]: answer.memberId } : membership.answeredAt,
   }
   const unheard = answer.members === null || membership.removed.includes(answer.memberId)

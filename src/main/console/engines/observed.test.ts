@@ -64,3 +64,13 @@ test('a member that the engine forgot stays, and can be removed once nobody name
   await cluster.observeAll()
   expect(seen()).toEqual({ a: 'ok' })
 })
+
+test('an endpoint that does not tell whose it is stands for a member, until it names the members', async () => {
+  const answers = { 'alias:1': says('', { memberId: null, clusterId: null, members: null }), 'a:1': says('a'), 'b:1': says('b') }
+  const { cluster, seen } = clusterOf(['alias:1'], answers)
+  await cluster.discover()
+  expect(seen()).toEqual({ 'alias:1': 'ok' })
+  answers['alias:1'] = says('', { memberId: null, members: [member('a'), member('b')] })
+  await cluster.discover()
+  expect(seen()).toEqual({ a: 'ok', b: 'ok' })
+})

@@ -4,7 +4,7 @@ import { endpointSchema, type Target } from '../../../contract/engines'
 import { silentObservation, type ClusterMoment, type ExpectedMember, type NodeObservation } from '../../../core/observation'
 import type { About, Answer, AskOutcome, Engine, Member } from './engine'
 import { DISCOVERY_ROUNDS_MAX, HINT_RETRY_MS, MEMBERS_MAX, OBSERVE_TIMEOUT_MS } from './limits'
-import { afterAnswer, canonical, endpointId, expectedOf, knownIn, memberAt, newMembership, targetsOf, without, type Membership, type Place } from './membership'
+import { afterAnswer, afterEntrance, canonical, endpointId, expectedOf, knownIn, memberAt, newMembership, targetsOf, without, type Membership, type Place } from './membership'
 import type { TlsMaterial } from './pem'
 import type { Tunnels } from './ports'
 import { connectMember } from './through'
@@ -139,8 +139,8 @@ export class ObservedCluster {
 
   async #askAt(target: Place, timeoutMs: number): Promise<AskOutcome> {
     if (target.endpoint === '') {
-      return { ok: false, trouble: trouble('unreachable', 'unknown', 'dns', `${target.name} advertises no address.`,
-        'The member has not joined yet, or listens on a UNIX socket only.') }
+      return { ok: false, trouble: trouble('unreachable', 'unknown', 'dns', `${target.name} announces no address for clients.`,
+        'It may not have joined yet. If it has an address, give that beside the others.') }
     }
     return this.#memberAt(target.endpoint).ask(timeoutMs, knownIn(this.#membership))
   }
@@ -153,9 +153,13 @@ export class ObservedCluster {
     if (!outcome.ok) return silentObservation(about, outcome.trouble.reachability, `${outcome.trouble.message} ${outcome.trouble.hint}`)
     const { clusterId, memberId, members, hints = [], said } = outcome.answer
     const own = this.#membership.engineClusterId
-    if (own !== null && own !== clusterId) {
+    if (own !== null && clusterId !== null && own !== clusterId) {
       return silentObservation(about, 'unknown',
         `${target.endpoint} belongs to another cluster (${clusterId}, not ${own}). Detach the cluster and attach it again if that is meant.`)
+    }
+    if (memberId === null) {
+      this.#keep(afterEntrance(this.#membership, { endpoint: target.endpoint, clusterId, members }))
+      return { ...said, ...about }
     }
     if (this.#membership.removed.includes(memberId)) {
       return silentObservation(about, 'unknown', `${target.endpoint} answers as ${memberId}, which was removed from the cluster.`)

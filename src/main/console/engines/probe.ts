@@ -5,6 +5,7 @@ import { fail, ok, type Failure, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
 import type { Access, Answer, AskOutcome, Engine } from './engine'
 import { PROBE_TIMEOUT_MS } from './limits'
+import { endpointId } from './membership'
 import { loadTls } from './pem'
 import type { Tunnels } from './ports'
 import { examineTransport, splitEndpoint } from './transport'
@@ -53,12 +54,12 @@ const answeredOf = (reports: readonly EndpointReport[]): readonly Answered[] => 
 
 function failureOf(reports: readonly EndpointReport[]): Failure<ReachCode> | null {
   const troubles = reports.flatMap(({ outcome }) => (outcome.ok ? [] : [outcome.trouble]))
-  const clusters = new Map(answeredOf(reports).map(({ endpoint, answer }) => [answer.clusterId, endpoint]))
+  const clusters = new Map(answeredOf(reports).flatMap(({ endpoint, answer }) => (answer.clusterId === null ? [] : [[answer.clusterId, endpoint] as const])))
   if (clusters.size > 1) {
     const listed = [...clusters].map(([id, endpoint]) => `${endpoint} in ${id}`).join(', ')
     return { code: 'different-clusters', message: `The endpoints belong to different clusters: ${listed}.`, hint: 'Attach each cluster separately.' }
   }
-  if (clusters.size === 1 && !troubles.some(({ code }) => code === 'auth-failed')) return null
+  if (troubles.length < reports.length && !troubles.some(({ code }) => code === 'auth-failed')) return null
   const first = TELL_FIRST.map((code) => troubles.find((each) => each.code === code)).find((each) => each !== undefined)
   return first === undefined ? null : { code: first.code, message: first.message, hint: first.hint }
 }
@@ -66,8 +67,10 @@ function failureOf(reports: readonly EndpointReport[]): Failure<ReachCode> | nul
 const versionOf = ({ name }: Engine, { said }: Answer): string => (typeof said.version === 'string' ? `${name} ${said.version}` : name)
 
 function observationsOf(answered: readonly Answered[], atMs: number, path: 'direct' | 'ssh'): readonly NodeObservation[] {
-  const first = answered.filter(({ answer }, at) => answered.findIndex((each) => each.answer.memberId === answer.memberId) === at)
-  return first.map(({ endpoint, answer: { memberId, members, said } }) => {
+  const idOf = ({ endpoint, answer }: Answered): string => answer.memberId ?? endpointId(endpoint)
+  const first = answered.filter((one, at) => answered.findIndex((each) => idOf(each) === idOf(one)) === at)
+  return first.map((each) => {
+    const [{ endpoint, answer: { members, said } }, memberId] = [each, idOf(each)]
     const name = members?.find(({ id }) => id === memberId)?.name ?? ''
     return { ...said, clusterId: 'probe', nodeId: memberId, name: name === '' ? memberId : name, atMs, source: { endpoint, path } }
   })
