@@ -12,6 +12,8 @@ export interface KnownMember {
   /** host:port of each address that it announces to clients. */
   readonly addresses: readonly string[]
   readonly voter: boolean
+  /** What the driver needs to know of it later and the engine does not keep, such as its group. Kept on disk. */
+  readonly notes?: Readonly<Record<string, string>>
 }
 
 export interface Membership {
@@ -142,14 +144,14 @@ function withList(membership: Membership, teller: string, told: readonly KnownMe
   }
 }
 
-/** Adds what a member tells, and drops nobody. A member's own word decides on its name, and the endpoint at which it answered is tried first. */
+/** Adds what a member tells, and drops nobody. A member's own word decides on its name and notes, and the endpoint at which it answered is tried first. */
 function withAdded(membership: Membership, { memberId, endpoint, members: told }: Heard): Membership {
   const members = new Map(membership.members.map((member) => [member.id, member]))
-  const add = ({ id, name, addresses, voter }: KnownMember, isOwnWord: boolean): void => {
+  const add = ({ id, name, addresses, voter, notes }: KnownMember, isOwnWord: boolean): void => {
     const before = members.get(id)
     if (before === undefined && members.size >= MEMBERS_MAX) return
     const all = [...new Set([...(before?.addresses ?? []), ...addresses])].slice(0, ADDRESSES_MAX)
-    members.set(id, before === undefined || isOwnWord ? { id, name, voter, addresses: all } : { ...before, addresses: all })
+    members.set(id, before === undefined || isOwnWord ? { id, name, voter, addresses: all, ...(notes && { notes }) } : { ...before, addresses: all })
   }
   const own = told?.find(({ id }) => id === memberId) ?? members.get(memberId) ?? { id: memberId, name: '', addresses: [], voter: true }
   add({ ...own, addresses: membership.given.includes(endpoint) ? own.addresses : [endpoint, ...own.addresses] }, true)

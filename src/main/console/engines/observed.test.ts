@@ -74,3 +74,14 @@ test('an endpoint that does not tell whose it is stands for a member, until it n
   await cluster.discover()
   expect(seen()).toEqual({ a: 'ok', b: 'ok' })
 })
+
+test('a first look waits for a member that has more to tell, and keeps its notes and its label', async () => {
+  const moreToTell = new Promise<void>((resolve) => setTimeout(() => {
+    answers['a:1'] = says('a', { members: [{ ...member('a'), notes: { group: 'west' } }, member('b')], label: 'Toy 1 in a box' })
+    resolve()
+  }, 100))
+  const answers: Record<string, Answer> = { 'a:1': says('a', { moreToTell }), 'b:1': says('b', { members: [{ ...member('a'), notes: { group: 'east' } }] }) }
+  const { cluster, seen } = clusterOf(['a:1'], answers)
+  await cluster.discover()
+  expect([seen(), cluster.membership.members[0]?.notes, cluster.engine]).toEqual([{ a: 'ok', b: 'ok' }, { group: 'west' }, 'Toy 1 in a box'])
+})

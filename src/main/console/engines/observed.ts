@@ -31,8 +31,8 @@ export class ObservedCluster {
   readonly #members = new Map<string, Member>()
   readonly #asking = new Map<string, Promise<NodeObservation>>()
   readonly #latest = new Map<string, NodeObservation>()
-  /** By member: whom it named in its last answer, and where it hinted that others may be. */
-  readonly #named = new Map<string, Pick<Answer, 'members' | 'hints'>>()
+  /** By member: what its last answer told beside the observation. */
+  readonly #named = new Map<string, Pick<Answer, 'members' | 'hints' | 'moreToTell' | 'label'>>()
   /** When each hint was last followed. */
   readonly #hintTriedAtMs = new Map<string, number>()
   #membership: Membership
@@ -58,6 +58,7 @@ export class ObservedCluster {
   /** With its version once a member has told it. */
   get engine(): string {
     const { name } = this.#options.engine
+    for (const { label } of this.#named.values()) if (label !== undefined) return label
     for (const { version } of this.#latest.values()) if (typeof version === 'string') return `${name} ${version}`
     return name
   }
@@ -82,8 +83,10 @@ export class ObservedCluster {
     for (let round = 0; round < DISCOVERY_ROUNDS_MAX; round += 1) {
       const before = this.#membership
       await this.observeAll()
+      const awaited = [...this.#named.values()].flatMap(({ moreToTell }) => moreToTell ?? [])
+      await Promise.all(awaited)
       // Without an agreed list, a member's words for the others depend on who is known.
-      const hasNews = this.#options.engine.forgetsMembers === true && this.#membership !== before
+      const hasNews = awaited.length > 0 || (this.#options.engine.forgetsMembers === true && this.#membership !== before)
       if (!hasNews && this.#dueHints().length === 0 && this.expected.every(({ id }) => this.#latest.has(id))) return
     }
   }
@@ -151,7 +154,7 @@ export class ObservedCluster {
       source: { endpoint: target.endpoint, path: this.#options.tunnels === null ? 'direct' : 'ssh' },
     }
     if (!outcome.ok) return silentObservation(about, outcome.trouble.reachability, `${outcome.trouble.message} ${outcome.trouble.hint}`)
-    const { clusterId, memberId, members, hints = [], said } = outcome.answer
+    const { clusterId, memberId, said, ...told } = outcome.answer
     const own = this.#membership.engineClusterId
     if (own !== null && clusterId !== null && own !== clusterId) {
       return silentObservation(about, 'unknown',
@@ -164,8 +167,8 @@ export class ObservedCluster {
     if (this.#membership.removed.includes(memberId)) {
       return silentObservation(about, 'unknown', `${target.endpoint} answers as ${memberId}, which was removed from the cluster.`)
     }
-    this.#named.set(memberId, { members, hints })
-    this.#keep(afterAnswer(this.#membership, { endpoint: target.endpoint, clusterId, memberId, members }, this.#options.engine.forgetsMembers))
+    this.#named.set(memberId, told)
+    this.#keep(afterAnswer(this.#membership, { endpoint: target.endpoint, clusterId, memberId, members: told.members }, this.#options.engine.forgetsMembers))
     if (target.memberId !== null && target.memberId !== memberId) {
       return silentObservation(about, 'unknown',
         `${target.endpoint} answers as another member (${memberId}). Its advertised address may be wrong, or a proxy stands before it.`)

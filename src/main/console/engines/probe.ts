@@ -8,6 +8,7 @@ import { PROBE_TIMEOUT_MS } from './limits'
 import { endpointId } from './membership'
 import { loadTls } from './pem'
 import type { Tunnels } from './ports'
+import { labelOf } from './said'
 import { examineTransport, splitEndpoint } from './transport'
 
 interface EndpointReport {
@@ -44,7 +45,7 @@ export interface Probed {
 }
 
 /** Which trouble to tell first: what the user can mend in the form comes before what only the cluster's owner can. */
-const TELL_FIRST: readonly ReachCode[] = ['auth-failed', 'no-rights', 'certificate-rejected', 'tls-failed', 'wrong-engine', 'too-old', 'bad-answer', ...REACH_CODES, 'unreachable']
+const TELL_FIRST: readonly ReachCode[] = ['auth-failed', 'no-rights', 'certificate-rejected', 'tls-failed', 'wrong-engine', 'different-clusters', 'too-old', 'bad-answer', ...REACH_CODES, 'unreachable']
 
 interface Answered {
   readonly endpoint: string
@@ -63,8 +64,6 @@ function failureOf(reports: readonly EndpointReport[]): Failure<ReachCode> | nul
   const first = TELL_FIRST.map((code) => troubles.find((each) => each.code === code)).find((each) => each !== undefined)
   return first === undefined ? null : { code: first.code, message: first.message, hint: first.hint }
 }
-
-const versionOf = ({ name }: Engine, { said }: Answer): string => (typeof said.version === 'string' ? `${name} ${said.version}` : name)
 
 function observationsOf(answered: readonly Answered[], atMs: number, path: 'direct' | 'ssh'): readonly NodeObservation[] {
   const idOf = ({ endpoint, answer }: Answered): string => answer.memberId ?? endpointId(endpoint)
@@ -86,8 +85,8 @@ export async function probe(engine: Engine, target: Target, nowMs: () => number,
   const first = answered[0]?.answer
   const members = new Map(answered.flatMap(({ answer }) => answer.members ?? []).map((member) => [member.id, member]))
   const report: ProbeReport = {
-    reachable: first !== undefined, engine: first === undefined ? null : versionOf(engine, first), clusterId: first?.clusterId ?? null,
-    membersFound: [...members.values()].map(({ id, name, addresses }) => ({ id, name: name === '' ? id : name, endpoint: addresses[0] ?? '' })),
+    reachable: first !== undefined, engine: first === undefined ? null : labelOf(engine.name, first), clusterId: first?.clusterId ?? null,
+    membersFound: [...members.values()].map(({ id, name, addresses }) => ({ id, name: name === '' ? id : name, endpoint: addresses[0] ?? answered.find(({ answer }) => answer.memberId === id)?.endpoint ?? '' })),
     steps: reports.flatMap((each) => each.steps), observations: observationsOf(answered, nowMs(), tunnels === null ? 'direct' : 'ssh'),
   }
   return ok({ report, failure: failureOf(reports) })

@@ -15,7 +15,7 @@ const held = v.variant('kind', [
 ])
 const membershipFields = {
   given: texts,
-  members: v.array(v.object({ id: text, name: text, addresses: texts, voter: v.boolean() })),
+  members: v.array(v.object({ id: text, name: text, addresses: texts, voter: v.boolean(), notes: v.exactOptional(v.record(text, text)) })),
   answeredAt: v.record(text, text),
   lists: v.record(text, v.array(v.object({ id: text, voter: v.boolean() }))),
   removed: texts,

@@ -8,6 +8,9 @@ export const NOT_REPORTED = unknown('not-reported')
 export const saidWith = (told: Pick<Answer['said'], 'rttMs' | 'groups' | 'version'> & Partial<Answer['said']>): Answer['said'] =>
   ({ reachability: 'ok', links: [], alarms: [], storage: { usedBytes: NOT_REPORTED, inUseBytes: NOT_REPORTED, quotaBytes: NOT_REPORTED }, extras: {}, ...told })
 
+/** What runs at a member, for people. */
+export const labelOf = (name: string, { label, said: { version } }: Answer): string => label ?? (typeof version === 'string' ? `${name} ${version}` : name)
+
 export const logWith = (told: Partial<LogObservation>): LogObservation =>
   ({ firstAvailable: NOT_REPORTED, last: NOT_REPORTED, persisted: NOT_REPORTED, committed: NOT_REPORTED, applied: NOT_REPORTED, ...told })
 

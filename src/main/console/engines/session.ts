@@ -8,6 +8,7 @@ import type { Access, Answer, AskOutcome, Driver, Examined, Expected, Greeting, 
 import { ABANDON_AFTER_MS, OBSERVE_TIMEOUT_MS } from './limits'
 import { Line } from './line'
 import type { KnownMember } from './membership'
+import { labelOf } from './said'
 import { explain, failedStep, passed } from './transport'
 import { badAnswer, fromSocket, fromTls, timedOut, TroubleError, type Trouble } from './trouble'
 
@@ -99,12 +100,12 @@ async function examine(expected: Expected, member: Member, endpoint: string, acc
     const trouble = explain(expected, endpoint, { trouble: null, greeting }, outcome.trouble)
     return { steps: [failedStep(endpoint, trouble)], outcome: { ok: false, trouble } }
   }
-  const { memberId, members, said } = outcome.answer
+  const { memberId, members } = outcome.answer
   const names = (members ?? []).map(({ id, name }) => name || id)
   return { outcome, steps: [
     ...(expected.startsPlain === true && access.tls !== null ? [passed(endpoint, 'tls', 'The certificates are accepted on both sides.')] : []),
     ...(access.auth === null ? [] : [passed(endpoint, 'auth', 'User and password are accepted.')]),
-    passed(endpoint, 'status', `${expected.name}${typeof said.version === 'string' ? ` ${said.version}` : ''}, member ${members?.find(({ id }) => id === memberId)?.name ?? memberId ?? endpoint}.`),
+    passed(endpoint, 'status', `${labelOf(expected.name, outcome.answer)}, member ${members?.find(({ id }) => id === memberId)?.name ?? memberId ?? endpoint}.`),
     ...(names.length === 0 ? [] : [passed(endpoint, 'members', `${names.length === 1 ? '1 member' : `${names.length} members`}: ${names.join(', ')}.`)]),
   ] }
 }
