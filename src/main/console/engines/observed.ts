@@ -161,7 +161,7 @@ export class ObservedCluster {
         `${target.endpoint} belongs to another cluster (${clusterId}, not ${own}). Detach the cluster and attach it again if that is meant.`)
     }
     if (memberId === null) {
-      this.#keep(afterEntrance(this.#membership, { endpoint: target.endpoint, clusterId, members }))
+      this.#keep(afterEntrance(this.#membership, { endpoint: target.endpoint, clusterId, members: told.members }))
       return { ...said, ...about }
     }
     if (this.#membership.removed.includes(memberId)) {
