@@ -9,7 +9,7 @@ export const ANSWER_BYTES_MAX = 4 * 1024 * 1024
 /** An endpoint that a member hinted at, and at which no member answered, is tried again after this time. */
 export const HINT_RETRY_MS = 20_000
 /** Rounds in which a first look follows what members say of each other. */
-export const DISCOVERY_ROUNDS_MAX = 5
+export const DISCOVERY_ROUNDS_MAX = 8
 export const CHAIN_LENGTH_MAX = 8
 export const PEM_BYTES_MAX = 256 * 1024
 /** Members and endpoints of one cluster that are asked. */
