@@ -130,6 +130,8 @@ export interface PeerObservation {
   readonly stages?: { readonly [Each in Stage]?: Measured<Position> }
   /** By the rule 'primary'. Left out if the engine does not tell. */
   readonly sync?: SyncState
+  /** It takes changes that are decoded from the log, and is no copy that could be promoted. */
+  readonly isSubscriber?: true
 }
 
 /** A promise of a member to keep its log until one reader has it, also while that reader is away. */

@@ -1,6 +1,6 @@
 import { isDown, isUnknown, type ClusterMoment } from '../observation'
 import { accusationsOf, faultyAtLeast } from './accusations'
-import { leads, mainGroup, primaryIn, spareAmong, type Survey, type Voice } from './survey'
+import { isFedFromAfar, leads, mainGroup, primaryIn, spareAmong, type Survey, type Voice } from './survey'
 import type { MemberState, QuorumMargin } from './types'
 
 /** It is known not to take part. A member that refused, or whose process is known not to run, is down; a timeout tells so only while others do answer. */
@@ -13,7 +13,7 @@ function isKnownDown(voice: Voice, othersAnswer: boolean): boolean {
 /** It may well take part without the console knowing. */
 function isBlindSpot(voice: Voice, othersAnswer: boolean): boolean {
   if (!voice.answering) return !isKnownDown(voice, othersAnswer)
-  return voice.group === null || (voice.group.rule !== 'primary' && typeof voice.group.leaderId === 'object' && voice.group.leaderId !== null)
+  return voice.group === null || isFedFromAfar(voice.group) || (voice.group.rule !== 'primary' && typeof voice.group.leaderId === 'object' && voice.group.leaderId !== null)
 }
 
 /** Voters that agree on a leader who does not deny it. */

@@ -1,7 +1,7 @@
 /** Groups with one primary and its standbys. Nobody votes there, so their words and issues are not those of an election. */
 import { isUnknown, type GroupObservation } from '../observation'
 import { about, fenceParameters, sentence } from './sentence'
-import { compareFences, leads, primaryIn, type Survey, type Voice } from './survey'
+import { compareFences, isFedFromAfar, leads, primaryIn, type Survey, type Voice } from './survey'
 import type { HealthIssue, Sentence } from './types'
 
 const primariesIn = ({ voices }: Survey): Voice[] => voices.filter(({ group }) => group !== null && leads(group))
@@ -12,7 +12,7 @@ export const failoverIn = (survey: Survey): NonNullable<GroupObservation['failov
 
 /** Standbys that the primary feeds and that nobody can ask, because their addresses are not known. */
 function unasked(survey: Survey): Sentence[] {
-  const strangers = primaryIn(survey)?.group?.peers.filter(({ id }) => !survey.byId.has(id)) ?? []
+  const strangers = primaryIn(survey)?.group?.peers.filter(({ id, isSubscriber }) => !survey.byId.has(id) && isSubscriber !== true) ?? []
   return strangers.length === 0 ? [] : [about('margin.standbys.unasked', strangers.map(({ id, name = id }) => ({ name })))]
 }
 
@@ -54,7 +54,7 @@ function astray(survey: Survey): HealthIssue[] {
   const later = primary?.group?.fence
   if (primary === undefined || later === undefined) return []
   return survey.voters.flatMap(({ id, name, group }): HealthIssue[] => {
-    if (group === null || leads(group) || survey.reign?.agreeing.has(id) === true) return []
+    if (group === null || leads(group) || isFedFromAfar(group) || survey.reign?.agreeing.has(id) === true) return []
     const isLeftBehind = !isUnknown(later) && !isUnknown(group.fence) && compareFences(group.fence, later) === -1
     const kind = isLeftBehind ? 'left-behind' : 'detached'
     return [{

@@ -111,6 +111,9 @@ export function mainGroup(observation: NodeObservation): GroupObservation | null
 /** Where every member is a primary, none leads. */
 export const leads = ({ role, rule }: Pick<GroupObservation, 'role' | 'rule'>): boolean => role === 'leader' || (role === 'primary' && typeof rule !== 'object')
 
+/** A standby that gets data from a source which nobody can ask. There is a primary somewhere, then. */
+export const isFedFromAfar = ({ leaderId }: GroupObservation): boolean => isUnknown(leaderId) && leaderId.unknown === 'unreachable'
+
 /** All members but those that only vote on who belongs. */
 export const holdersIn = ({ voices, lineup }: Survey): readonly Voice[] => (lineup === null ? voices : voices.filter((voice) => !lineup.witnesses.includes(voice)))
 

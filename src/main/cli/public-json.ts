@@ -27,7 +27,7 @@ function publicGroup(group: GroupObservation) {
     fence: measured(fence, publicFence),
     members: measured(members, (list) => list.map(({ id, name, address, voter, witness, half }) => ({ id, name, address, voter, ...(witness === true ? { witness } : {}), ...(half === undefined ? {} : { half }) }))),
     log: { firstAvailable: log.firstAvailable, last: log.last, persisted: log.persisted, committed: log.committed, applied: log.applied },
-    peers: peers.map(({ id, name, stage, position, lag, flow, stages, sync }) => ({ id, ...(name === undefined ? {} : { name }), stage, position, lag, flow, ...(stages && { stages }), ...(sync && { sync }) })),
+    peers: peers.map(({ id, name, stage, position, lag, flow, stages, sync, isSubscriber }) => ({ id, ...(name === undefined ? {} : { name }), stage, position, lag, flow, ...(stages && { stages }), ...(sync && { sync }), ...(isSubscriber && { isSubscriber }) })),
     ...(group.slots && { slots: group.slots }),
     ...(refill === undefined ? {} : { refill }), ...(group.followsUnnamed && { followsUnnamed: true }),
     ...(route && { route }), ...(purpose && { purpose }), ...(store && { store }), ...(kind && { kind }), ...(failover && { failover }), ...(waitsFor && { waitsFor }),

@@ -79,9 +79,9 @@ export interface Engine extends Expected {
 }
 
 export interface Driver {
-  connect(endpoint: string, access: Access): Member
+  readonly connect: (endpoint: string, access: Access) => Member
   /** The steps of a probe once the transport stands: authentication, status, members. Never throws. */
-  examine(endpoint: string, access: Access, greeting: Greeting, deadlineMs: number): Promise<Examined>
+  readonly examine: (endpoint: string, access: Access, greeting: Greeting, deadlineMs: number) => Promise<Examined>
 }
 
 export interface Examined {

@@ -2,9 +2,11 @@
 import type { EngineDescription, Target } from '../../../contract/engines'
 import type { Engine } from './engine'
 import { ETCD } from './etcd/description'
+import { POSTGRES } from './postgres/description'
 
 export const ENGINES: readonly [Engine, ...Engine[]] = [
   { ...ETCD, driver: () => import('./etcd') },
+  { ...POSTGRES, driver: () => import('./postgres') },
 ]
 
 export const KNOWN_ENGINES: readonly EngineDescription[] = ENGINES.map(({ id, name, tls, defaultPort, fields, options, defaultUser, rules }) =>

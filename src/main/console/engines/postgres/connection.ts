@@ -1,0 +1,131 @@
+/** One connection of the library `pg` over the line, and words for what a server refuses. */
+import type { Socket } from 'node:net'
+import { Duplex } from 'node:stream'
+import pg from 'pg'
+import { addressOf } from '../../../../contract/engines'
+import type { Line } from '../line'
+import { badAnswer, noRights, plainToTls, tlsToPlain, trouble, TroubleError, wrongPassword, type Trouble } from '../trouble'
+import { ASK_FOR_TLS, POSTGRES, USUAL } from './description'
+
+/** The server gives up a question after this time, so that none stays behind when Quorate has given up. */
+const STATEMENT_TIMEOUT_MS = 10_000
+const MESSAGE_CHARACTERS_MAX = 200
+
+/** A standing socket in the shape that `pg` dials. `pg` throws inside its listeners at bytes that make no sense: here that ends only the connection. */
+class Dialled extends Duplex {
+  readonly #socket: Socket
+
+  constructor(socket: Socket) {
+    super()
+    this.#socket = socket
+    socket.on('data', (part) => this.push(part)).on('error', (error) => this.destroy(error)).on('close', () => this.destroy())
+    this.on('error', () => undefined)
+  }
+
+  connect(): void {
+    queueMicrotask(() => this.emit('connect'))
+  }
+
+  setNoDelay(): void {
+    this.#socket.setNoDelay()
+  }
+
+  override emit(event: string | symbol, ...values: unknown[]): boolean {
+    try {
+      return super.emit(event, ...values)
+    } catch (error) {
+      this.destroy(error instanceof Error ? error : new Error(String(error)))
+      return true
+    }
+  }
+
+  override _read(): void {
+    this.#socket.resume()
+  }
+
+  override _write(part: Buffer, _encoding: string, done: () => void): void {
+    this.#socket.write(part)
+    done()
+  }
+}
+
+const next = <Value>(socket: Socket, event: 'data' | 'secureConnect'): Promise<Value> => new Promise((resolve, reject) => {
+  socket.once(event, resolve).once('error', reject).once('close', () => { reject(new Error('the connection ended before the answer did')) })
+})
+
+async function socketOn(line: Line): Promise<Socket> {
+  const plain = line.plain()
+  if (line.tlsOptions === null) return plain
+  plain.write(ASK_FOR_TLS, 'latin1')
+  // Bytes behind the letter would pass for the server's, although TLS does not cover them (CVE-2021-23222).
+  const answer = (await next<Buffer>(plain, 'data')).toString('latin1')
+  if (answer !== 'S') throw new TroubleError(answer === 'N' ? tlsToPlain(line.endpoint, POSTGRES) : badAnswer(line.endpoint, POSTGRES, 'it neither accepts nor declines TLS'))
+  const secure = line.secure(plain)
+  await next(secure, 'secureConnect')
+  return secure
+}
+
+const userOf = ({ access }: Line): string => access.auth?.user ?? USUAL.user
+const databaseOf = ({ access }: Line): string => access.options?.['database'] || USUAL.database
+const quoted = (name: string): string => (/^[a-z_][a-z0-9_]*$/.test(name) ? name : pg.escapeIdentifier(name))
+
+export const lacksMonitor = (line: Line): Trouble => noRights(line.endpoint, 'the role pg_monitor', `GRANT pg_monitor TO ${quoted(userOf(line))};`)
+
+const wantsCleartext = ({ endpoint }: Line): Trouble => trouble('auth-failed', 'auth-failed', 'auth', `${endpoint} asks for the password in clear text, and has not proved who it is.`,
+  `Use scram-sha-256 in pg_hba.conf, or ${addressOf(POSTGRES, endpoint, true)}. To send it anyway, add cleartext=allow.`)
+
+/** `pg` fills each setting that is left out or empty from PG* variables, and a missing password from ~/.pgpass. So all are given. */
+export async function connectOn(line: Line): Promise<pg.Client> {
+  const { auth, tls, options } = line.access
+  const stream = new Dialled(await socketOn(line))
+  const settings = {
+    stream: () => stream, host: 'line', port: line.port, ssl: false, sslnegotiation: 'postgres', replication: 'false', client_encoding: 'utf8', connectionTimeoutMillis: 0,
+    user: userOf(line), database: databaseOf(line), application_name: 'quorate',
+    password: () => auth?.password || Promise.reject(new TroubleError(wrongPassword(line.endpoint, null))),
+    options: `-c search_path=pg_catalog -c statement_timeout=${STATEMENT_TIMEOUT_MS} -c default_transaction_read_only=on`,
+  } as const
+  const client = new pg.Client(settings).on('error', () => undefined)
+  // Addresses that members hint at are tried too, and anybody may listen there.
+  if ((tls === null || tls.verify === 'none') && options?.['cleartext'] !== 'allow') {
+    client.connection.on('authenticationCleartextPassword', () => { throw new TroubleError(wantsCleartext(line)) })
+  }
+  await client.connect()
+  return client
+}
+
+function notAdmitted(line: Line, said: string): Trouble {
+  const { endpoint, access } = line
+  if (/certificate/i.test(said)) return trouble('certificate-rejected', 'auth-failed', 'auth', `${endpoint} says: ${said}.`, 'Give a client certificate that was issued to this user.')
+  if (!said.includes('pg_hba.conf')) return wrongPassword(endpoint, access.auth)
+  const entry = `host ${quoted(databaseOf(line))} ${quoted(userOf(line))} ADDRESS/32 scram-sha-256`
+  // The server gives the same answer whether it wants TLS or has no line for this user at all.
+  return access.tls === null
+    ? { ...plainToTls(endpoint, POSTGRES), message: `${endpoint} expects TLS, or does not admit this user: ${said}.`, hint: `Attach it as ${addressOf(POSTGRES, endpoint, true)}, or add to pg_hba.conf: ${entry}` }
+    : trouble('no-rights', 'auth-failed', 'auth', `${endpoint} does not admit this user: ${said}.`, `Add to pg_hba.conf: ${entry}`)
+}
+
+/** By the codes of "Appendix A. PostgreSQL Error Codes". Null if the error is not the server's word. */
+export function refusalOf(line: Line, error: unknown): Trouble | null {
+  if (!(error instanceof pg.DatabaseError)) return null
+  const { endpoint, access: { auth } } = line
+  const said = (auth?.password ? String(error.message).replaceAll(auth.password, '…') : String(error.message)).slice(0, MESSAGE_CHARACTERS_MAX)
+  switch (error.code ?? '') {
+    case '28P01':
+      return wrongPassword(endpoint, auth)
+    case '28000':
+      return notAdmitted(line, said)
+    case '42501':
+      return error.routine === 'CheckMyDatabase'
+        ? noRights(endpoint, 'the right CONNECT', `GRANT CONNECT ON DATABASE ${quoted(databaseOf(line))} TO ${quoted(userOf(line))};`)
+        : lacksMonitor(line)
+    case '3D000':
+      return trouble('auth-failed', 'auth-failed', 'auth', `${endpoint} has no database ${databaseOf(line)}.`, `Name any database that exists: ${addressOf(POSTGRES, `${endpoint}/NAME`, false)}`)
+    case '57P01':
+    case '57P03':
+      return trouble('unreachable', 'refused', 'status', `${endpoint} takes no connections now: ${said}.`, 'Wait until it has started. A standby needs hot_standby = on.')
+    case '53300':
+      return trouble('unreachable', 'unknown', 'status', `${endpoint} has no connection to spare: ${said}.`, 'End idle sessions, or raise max_connections.')
+    default:
+      return badAnswer(endpoint, POSTGRES, said)
+  }
+}

@@ -1,0 +1,57 @@
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { isUnknown, positionLabel, type Measured, type Position } from '../../../src/core/observation'
+import { PostgresCluster, program } from './support/postgres'
+import { installed } from './support/servers'
+import { watch, type Seen } from './support/watched'
+
+const saidBy = ({ moment }: Seen, name: string) => moment.observations.find((each) => each.name === name)?.groups[0]
+const lsn = (position: Measured<Position> | undefined): string => (position === undefined || isUnknown(position) ? '' : positionLabel(position))
+
+describe.skipIf(!installed('postgresql', program('postgres')))('PostgreSQL', () => {
+  let cluster: PostgresCluster
+  beforeAll(async () => { cluster = await PostgresCluster.start() })
+  afterAll(() => cluster.close())
+
+  test('a standby hangs, the primary dies, and the promoted standby no longer waits for anybody', async () => {
+    const watched = await watch(cluster.target('p3'))
+    await watched.untilSaid(/^Writes go on\. p1 leads .*timeline 1.* 2 standbys follow; can lose 1\. Failover is manual\.$/)
+    await watched.untilWell()
+
+    const well = await watched.untilSeen('the values of psql', async (seen) => {
+      const { log, peers = [] } = saidBy(seen, 'p1') ?? {}
+      const own = [lsn(log?.last), ...peers.map(({ stages = {}, sync }) => [...Object.values(stages).map(lsn), sync].join('|')), lsn(saidBy(seen, 'p2')?.log.applied)]
+      const told = await cluster.sql('p1', 'select pg_current_wal_lsn()', 'select sent_lsn, write_lsn, flush_lsn, replay_lsn, sync_state from pg_stat_replication order by application_name')
+      return own.join('\n') === `${told}\n${await cluster.sql('p2', 'select pg_last_wal_replay_lsn()')}`
+    })
+    expect(await cluster.servers.run([program('pg_controldata'), 'p1'])).toMatch(new RegExp(`identifier: +${String(well.moment.observations[0]?.extras['system_identifier'])}\n`))
+    expect(saidBy(well, 'p1')?.slots?.map(({ name, isActive }) => [name, isActive]).sort()).toEqual([['p2', true], ['p3', true]])
+    expect(JSON.stringify(well, (_key, value: unknown) => (typeof value === 'bigint' ? '' : value))).not.toContain('of-replication')
+    await watched.untilSeen('no time lag of idle standbys', ({ derivation: { lag } }) => lag.length === 2 && lag.every(({ bytes, seconds }) => bytes === 0n && isUnknown(seconds)))
+
+    let sinceMs = Date.now()
+    cluster.servers.pause('p3')
+    await cluster.sql('p1', `insert into notes select repeat('x', 100) from generate_series(1, 1000)`)
+    await watched.untilFiring('node-failed')
+    const hung = await watched.untilSaid(/^Writes go on\. p1 leads .*p3 (is|has been) silent/)
+    expect(hung.derivation.lag.find(({ name }) => name === 'p3')?.bytes).toBeGreaterThan(100_000n)
+    cluster.servers.resume('p3')
+    await watched.untilWell()
+    expect(await watched.firedSince(sinceMs)).toEqual(['node-failed'])
+
+    sinceMs = Date.now()
+    await cluster.servers.kill('p1')
+    await watched.untilSaid(/^Writes have stopped.*No member is primary, and nothing promotes a standby\. p1 .*refus/)
+    await watched.untilFiring('no-leader')
+    await cluster.sql('p2', `select pg_create_physical_replication_slot('p3')`)
+    await cluster.set('p3', { primary_conninfo: cluster.conninfo('p2') })
+    await cluster.sql('p2', 'select pg_promote()')
+    await watched.untilSaid(/^Writes go on\. p2 leads .*timeline 2/)
+    await watched.untilFiring('postgres.sync-lost')
+    await watched.untilSeen('p3 in the new timeline', (seen) => seen.derivation.margin.agreeing === 2 && seen.derivation.matrix.rows.every(({ cells }) => cells[1]?.verdict !== 'behind'))
+
+    await cluster.set('p2', { synchronous_standby_names: 'p3' })
+    await watched.untilSeen('p1 can be removed', async ({ moment }) => (await watched.client.call('engines.forget', { clusterId: watched.clusterId, nodeId: moment.expected[0]?.id ?? '' })).ok)
+    await watched.untilWell()
+    expect(await watched.firedSince(sinceMs)).toEqual(['no-leader', 'node-failed', 'postgres.sync-lost'])
+  })
+})

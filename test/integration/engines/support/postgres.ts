@@ -1,0 +1,103 @@
+/** A real PostgreSQL on loopback: the primary p1 and its standbys p2 and p3. */
+import { appendFileSync, existsSync, readdirSync, readFileSync } from 'node:fs'
+import path from 'node:path'
+import type { Target } from '../../../../src/contract/engines'
+import { freePorts } from '../../support/ports'
+import { until } from '../../support/until'
+import { PATIENCE_MS, Servers } from './servers'
+
+const VERSIONS = '/usr/lib/postgresql'
+const NEWEST = existsSync(VERSIONS) ? readdirSync(VERSIONS).sort((one, other) => Number(other) - Number(one))[0] : undefined
+export const program = (name: string): string => path.join(VERSIONS, NEWEST ?? '15', 'bin', name)
+
+export const NAMES = ['p1', 'p2', 'p3'] as const
+export type Name = (typeof NAMES)[number]
+export const MONITOR = { user: 'quorate', password: 'change-me' }
+/** The command that the README tells users to paste. */
+const CREATE_MONITOR = /CREATE ROLE .*;/.exec(readFileSync('src/main/console/engines/postgres/README.md', 'utf8'))?.[0] ?? ''
+
+export class PostgresCluster {
+  readonly servers = new Servers('postgres', 'postgres')
+  readonly #ports: readonly number[]
+
+  private constructor(ports: readonly number[]) {
+    this.#ports = ports
+  }
+
+  /** `isPlain`: no names, no slots and no synchronous standby, as when nothing is configured. */
+  static async start({ isPlain = false } = {}): Promise<PostgresCluster> {
+    const cluster = new PostgresCluster(await freePorts(NAMES.length))
+    try {
+      await cluster.#build(isPlain)
+      return cluster
+    } catch (error) {
+      await cluster.close()
+      throw error
+    }
+  }
+
+  port(name: Name): string {
+    return String(this.#ports[NAMES.indexOf(name)])
+  }
+
+  endpoint(name: Name): string {
+    return `127.0.0.1:${this.port(name)}`
+  }
+
+  target(name: Name = 'p1'): Target {
+    return { engine: 'postgres', endpoints: [this.endpoint(name)], tls: null, auth: MONITOR }
+  }
+
+  /** Runs statements with psql as the superuser, each in a transaction of its own. */
+  sql(name: Name, ...statements: readonly string[]): Promise<string> {
+    return this.servers.run([program('psql'), '-XqAt', '-v', 'ON_ERROR_STOP=1', '-h', this.servers.directory, '-p', this.port(name), '-U', 'postgres', ...statements.flatMap((each) => ['-c', each])])
+  }
+
+  async set(name: Name, settings: Readonly<Record<string, string>>): Promise<void> {
+    await this.sql(name, ...Object.entries(settings).map(([key, value]) => `alter system set ${key} = '${value}'`), 'select pg_reload_conf()')
+  }
+
+  async untilTrue(name: Name, condition: string): Promise<void> {
+    await until(`${condition} on ${name}`, PATIENCE_MS, async () => (await this.sql(name, `select ${condition}`).catch(() => '')) === 't')
+  }
+
+  conninfo(upstream: Name): string {
+    return `host=127.0.0.1 port=${this.port(upstream)} user=postgres password=of-replication`
+  }
+
+  breakOne(): Promise<void> {
+    return this.servers.kill('p3')
+  }
+
+  /** The shared memory of a killed server would stay behind, so all that still run are asked to end. */
+  async close(): Promise<void> {
+    await Promise.all(NAMES.map(async (name) => {
+      this.servers.resume(name)
+      await this.servers.run([program('pg_ctl'), 'stop', '-D', name, '-m', 'immediate', '-W'])
+      await until(`${name} to end`, PATIENCE_MS, () => !existsSync(path.join(this.servers.directory, name, 'postmaster.pid')))
+    }).map((stopped) => stopped.catch(() => undefined)))
+    await this.servers.close()
+  }
+
+  async #build(isPlain: boolean): Promise<void> {
+    const { servers } = this
+    await servers.run([program('initdb'), '-D', 'p1', '-U', 'postgres', '-A', 'trust', '--no-sync', '--wal-segsize=1', '--locale=C'])
+    servers.file('p1/pg_hba.conf', ['local all all trust', 'host all,replication postgres 127.0.0.0/8 trust', 'host all all 127.0.0.0/8 scram-sha-256', ''].join('\n'))
+    appendFileSync(path.join(servers.directory, 'p1/postgresql.conf'), [
+      `listen_addresses = '127.0.0.1,127.0.0.2'`, `unix_socket_directories = '${servers.directory}'`, 'fsync = off', 'shared_buffers = 8MB', 'max_connections = 20', 'autovacuum = off',
+      'dynamic_shared_memory_type = mmap', 'wal_level = logical', 'wal_log_hints = on', 'wal_retrieve_retry_interval = 200ms', 'wal_receiver_status_interval = 1s', 'wal_sender_timeout = 0', 'wal_receiver_timeout = 0', '',
+    ].join('\n'))
+    const start = (name: Name): void => servers.start(name, [program('postgres'), '-D', name, '-p', this.port(name), '-c', `cluster_name=${isPlain ? '' : name}`])
+    start('p1')
+    await this.untilTrue('p1', 'true')
+    await this.sql('p1', CREATE_MONITOR, 'create table notes (text text)')
+    for (const [at, name] of (['p2', 'p3'] as const).entries()) {
+      await servers.run([program('pg_basebackup'), '-d', this.conninfo('p1'), '-D', name, '-R', '-c', 'fast', '--no-sync', '--no-manifest', ...(isPlain ? [] : ['-C', '-S', name])])
+      start(name)
+      await this.untilTrue('p1', `count(*) = ${at + 1} from pg_stat_replication where state = 'streaming'`)
+    }
+    if (isPlain) return
+    await this.set('p1', { synchronous_standby_names: 'FIRST 1 (p2, p3)' })
+    await this.untilTrue('p1', `count(*) = 2 from pg_stat_replication where sync_state <> 'async'`)
+  }
+}
