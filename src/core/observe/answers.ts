@@ -12,7 +12,7 @@ import { about, fenceParameters, sentence } from './sentence'
 import { beginningsOf, reignKey, type Beginnings } from './since'
 import { conflictsIn, storeNews, strandedUpdates, tooFewFor, whoTakesWrites } from './store'
 import { nameOf, type Survey, type Voice } from './survey'
-import type { GroupDerivation, HealthIssue, IssueCode, MemberState, Need, QuorumMargin, Sentence } from './types'
+import type { HealthIssue, IssueCode, MemberState, Need, QuorumMargin, Sentence } from './types'
 
 /** After this long a time of day no longer tells which day is meant. */
 const TIME_OF_DAY_MS_MAX = 12 * 3_600_000
@@ -31,10 +31,10 @@ export interface Findings {
   readonly issues: readonly HealthIssue[]
 }
 
-const inOrder = (first: Sentence, ...rest: readonly Sentence[]): Sentence => ({ ...first, rest: [...(first.rest ?? []), ...rest] })
+export const inOrder = (first: Sentence, ...rest: readonly Sentence[]): Sentence => ({ ...first, rest: [...(first.rest ?? []), ...rest] })
 const silentIn = ({ counted }: Survey): Voice[] => counted.filter((voice) => !voice.answering)
 
-function worstIssue({ survey, earlier, issues }: Findings): HealthIssue | undefined {
+export function worstIssue({ survey, earlier, issues }: Findings): HealthIssue | undefined {
   const lasts = survey.nowMs - (earlier.strainedSinceMs ?? survey.nowMs) >= STRAINED_MS_MIN
   const heeded = issues.filter(({ code, severity }) => severity !== 'info' && survey.thresholds.rulesOff?.includes(code) !== true)
   return issues.find(({ severity }) => severity === 'critical') ?? heeded.find((issue) => !isFleeting(issue)) ?? (lasts ? heeded[0] : undefined)
@@ -79,8 +79,7 @@ function whoIsSilent(survey: Survey, silent: readonly Voice[]): Sentence {
   return about(`trouble.${reason}`, silent)
 }
 
-function silence({ survey, earlier }: Findings): Sentence {
-  const silent = silentIn(survey)
+function silence({ survey, earlier }: Pick<Findings, 'survey' | 'earlier'>, silent = silentIn(survey)): Sentence {
   const who = whoIsSilent(survey, silent)
   const forMs = survey.nowMs - Math.max(...silent.map(({ id }) => earlier.answeredAtMs.get(id) ?? Number.POSITIVE_INFINITY))
   return forMs < 0 || who.key === 'trouble.damaged' ? who : sentence('trouble.lasting', { ...who.parameters, whoKey: who.key, forMs })
@@ -189,9 +188,13 @@ export function sentenceOf(findings: Findings): Sentence {
   return (state === 'no-quorum' ? withoutQuorum : withQuorum)(findings, beginningsOf(survey, state, earlier))
 }
 
-/** The worst group speaks, and how many are like it. `groups` holds at least two, worst first. */
-export function sentenceOfAll(worst: Findings, groups: readonly Pick<GroupDerivation, 'groupId' | 'state'>[]): Sentence {
-  if (worst.state === 'quorate' && needOf(worst) === 'well') return inOrder(sentence('writes.go-on'), sentence('state.groups.quorate', { groups: groups.length, canLose: worst.margin.canLose ?? 0 }))
-  const alike = groups.filter(({ state }) => state === worst.state).length
-  return inOrder(sentenceOf(worst), sentence('state.groups.worst', { group: groups[0]?.groupId ?? '', alike, groups: groups.length }))
+/** Says who is silent; nothing if `silent` is empty. */
+export const silenceInWords = (findings: Pick<Findings, 'survey' | 'earlier'>, silent: Voice[]): Sentence[] => asSentence(silent.length > 0 ? silence(findings, silent) : null)
+
+/** What is wrong with a group, in one sentence; null if nothing is. */
+export function ailmentOf(findings: Findings): Sentence | null {
+  const { state, issues } = findings
+  if (state === 'no-quorum') return whyStopped(findings)
+  if (state !== 'quorate' && state !== 'at-risk') return sentenceOf(findings)
+  return issues.find(({ severity }) => severity === 'critical')?.sentence ?? asSentence(state === 'at-risk' ? troubleOf(findings) : null)[0] ?? issues[0]?.sentence ?? null
 }

@@ -1,6 +1,8 @@
 import type { ClusterMoment, NodeObservation } from '../observation'
 import { isSameList } from './roster'
 
+const SHARING_GROUPS_MAX = 2
+
 /** The moment after `observation` was made. An observation older than what is known of that member changes nothing. */
 export function applyChange(moment: ClusterMoment, observation: NodeObservation): ClusterMoment {
   const index = moment.observations.findIndex((known) => known.nodeId === observation.nodeId)
@@ -13,6 +15,8 @@ export function applyChange(moment: ClusterMoment, observation: NodeObservation)
 
 /** Every answer repeats the list of members. An equal one is kept once, so that nothing has to compare it again. */
 function sharing(observation: NodeObservation, known: NodeObservation | undefined): NodeObservation {
+  // Thousands of groups are compared by identity, which a copy would break.
+  if (observation.groups.length > SHARING_GROUPS_MAX) return observation
   const groups = observation.groups.map((group, i) => {
     const members = known?.groups[i]?.members
     return Array.isArray(group.members) && Array.isArray(members) && group.members !== members && isSameList(group.members, members) ? { ...group, members } : group

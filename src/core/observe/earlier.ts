@@ -6,12 +6,12 @@ import type { ClusterMoment, Measured } from '../observation'
 import { isUnknown } from '../observation'
 import { brokenRules } from './engine-issues'
 import { lagReadings } from './lag-readings'
-import { partsOf } from './groups'
+import { partOf, type Census, type GroupRow } from './group-table'
 import { knownData, type KnownData } from './lost-data'
 import { hasBeenLed, stateOf } from './margin'
 import { beginningsOf, type Beginnings } from './since'
 import { surveyOf } from './survey'
-import { DEFAULT_THRESHOLDS, TREND_LIMITS } from './thresholds'
+import { TREND_LIMITS } from './thresholds'
 import type { Thresholds } from './types'
 import { NO_EARLIER_VITALS, rememberVitals, type EarlierVitals } from './vital-issues'
 
@@ -36,10 +36,11 @@ export interface Earlier extends KnownData, Beginnings {
   /** Per follower, oldest first. */
   readonly lag: ReadonlyMap<string, readonly LagPoint[]>
   readonly vitals: EarlierVitals
-  /** Which group all this is about, and who takes part in it; '' while no group is known. */
+  /** Which group all this is about; '' while no group is known. */
   readonly groupId: string
-  readonly memberIds: readonly string[]
-  /** In a cluster of several groups, what came before in each. The rest of this record then speaks of members and links only. */
+  /** The last moment of a cluster of several groups; null for a cluster of one. The rest of this record then speaks of members and links only. */
+  readonly census: Census | null
+  /** What came before in the worst groups. Of the others, the census tells one moment. */
   readonly groups: ReadonlyMap<string, Earlier>
 }
 
@@ -47,7 +48,7 @@ export const linkKey = (fromId: string, toId: string): string => `${fromId}>${to
 
 export const NOTHING_EARLIER: Earlier = {
   answeredAtMs: new Map(), linked: new Set(), quorumAtMs: null, lastSeen: null, strainedSinceMs: null, everLed: false, lag: new Map(), words: new Map(), lost: new Map(),
-  watchedAtMs: null, reigns: new Map(), outage: null, groupId: '', memberIds: [], groups: new Map(), vitals: NO_EARLIER_VITALS,
+  watchedAtMs: null, reigns: new Map(), outage: null, groupId: '', census: null, groups: new Map(), vitals: NO_EARLIER_VITALS,
 }
 
 function extendLag(known: Earlier['lag'], moment: ClusterMoment, readings: readonly { nodeId: string; atMs: number; value: number | null }[]): Earlier['lag'] {
@@ -68,26 +69,30 @@ function extendLinked(known: Earlier['linked'], moment: ClusterMoment): Earlier[
   return fresh.every((key) => known.has(key)) ? known : new Set([...known, ...fresh])
 }
 
-/** Adds one more moment to what is remembered. */
-export function remember(earlier: Earlier, moment: ClusterMoment, thresholds: Thresholds = DEFAULT_THRESHOLDS): Earlier {
-  const answeredAtMs = new Map(earlier.answeredAtMs)
+function withAnswers(known: Earlier['answeredAtMs'], moment: ClusterMoment): Earlier['answeredAtMs'] {
+  const answeredAtMs = new Map(known)
   for (const { nodeId, reachability, atMs } of moment.observations) {
     if (reachability === 'ok') answeredAtMs.set(nodeId, Math.max(atMs, answeredAtMs.get(nodeId) ?? 0))
   }
-  const members = { answeredAtMs, linked: extendLinked(earlier.linked, moment), memberIds: moment.observations.map(({ nodeId }) => nodeId) }
-  const parts = [...partsOf(moment, earlier.groups)]
-  const [only] = parts
-  if (parts.length > 1 || only === undefined) return { ...earlier, ...members, groups: new Map(parts.map(([id, part]) => [id, remember(earlierOf(earlier, id), part, thresholds)])) }
-  return { ...rememberGroup(earlierOf(earlier, only[0]), moment, thresholds), ...members, groupId: only[0], groups: NOTHING_EARLIER.groups }
+  return answeredAtMs
 }
 
-/** What came before in one group. */
+/** What came before in the only group of a cluster. */
 export function earlierOf(earlier: Earlier, groupId: string): Earlier {
-  const isAboutIt = earlier.groups.size === 0 && [groupId, ''].includes(earlier.groupId)
+  const isAboutIt = earlier.census === null && [groupId, ''].includes(earlier.groupId)
   return earlier.groups.get(groupId) ?? (isAboutIt || groupId === '' ? earlier : NOTHING_EARLIER)
 }
 
-function rememberGroup(earlier: Earlier, moment: ClusterMoment, thresholds: Thresholds): Omit<Earlier, 'answeredAtMs' | 'linked' | 'groupId' | 'memberIds' | 'groups'> {
+/** What came before in one group of several. */
+export function earlierOfRow(earlier: Earlier, { groupId, everLed, known }: GroupRow, thresholds: Thresholds): Earlier {
+  const { census, answeredAtMs } = earlier
+  const was = earlier.groups.has(groupId) ? undefined : census?.table.rows.get(groupId)
+  const own = census && was ? rememberGroup(NOTHING_EARLIER, partOf(census.moment, was), thresholds) : earlierOf(earlier, groupId)
+  return { ...own, ...known, everLed: own.everLed || everLed, answeredAtMs, census: null, groups: NOTHING_EARLIER.groups }
+}
+
+/** Adds one more moment of one group. */
+export function rememberGroup(earlier: Earlier, moment: ClusterMoment, thresholds: Thresholds): Earlier {
   const known = knownData(moment, earlier)
   const survey = surveyOf(moment, moment.atMs, thresholds, known.lost)
   const state = stateOf(survey, earlier)
@@ -95,7 +100,8 @@ function rememberGroup(earlier: Earlier, moment: ClusterMoment, thresholds: Thre
   const isSlow = ({ rttMs }: { readonly rttMs: Measured<number> }): boolean => !isUnknown(rttMs) && rttMs > thresholds.highLatencyMs
   const isStrained = readings.some(({ distance }) => (distance ?? 0) > thresholds.lagEntries) || moment.observations.some((each) => isSlow(each) || each.links.some(isSlow) || brokenRules(each, thresholds).some(([, { limit }]) => limit !== null))
   return {
-    ...known,
+    ...earlier, ...known,
+    answeredAtMs: withAnswers(earlier.answeredAtMs, moment), linked: extendLinked(earlier.linked, moment),
     quorumAtMs: survey.quorum ? moment.atMs : earlier.quorumAtMs,
     ...beginningsOf(survey, state, earlier),
     lastSeen: state === 'quorate' || state === 'at-risk' || state === 'no-quorum' ? state : earlier.lastSeen,
@@ -104,9 +110,4 @@ function rememberGroup(earlier: Earlier, moment: ClusterMoment, thresholds: Thre
     vitals: rememberVitals(earlier.vitals, survey),
     lag: extendLag(earlier.lag, moment, readings.map(({ voice, atMs, distance }) => ({ nodeId: voice.id, atMs, value: distance }))),
   }
-}
-
-/** What is remembered of a list of moments, oldest first. */
-export function recall(moments: readonly ClusterMoment[], thresholds: Thresholds = DEFAULT_THRESHOLDS): Earlier {
-  return moments.reduce((earlier, moment) => remember(earlier, moment, thresholds), NOTHING_EARLIER)
 }

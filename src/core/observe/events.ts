@@ -3,27 +3,25 @@ import type { Alarm, ClusterMoment, Fence, NodeObservation } from '../observatio
 import { isUnknown } from '../observation'
 import { whoStandsWhere, whyWritesWait } from './configuration'
 import { disagreementsOf } from './disagreements'
-import { earlierOf, linkKey, NOTHING_EARLIER, type Earlier } from './earlier'
-import { partsOf } from './groups'
+import { linkKey, NOTHING_EARLIER, type Earlier } from './earlier'
 import { knownData } from './lost-data'
 import { lacksMajority, marginOf, stateOf } from './margin'
-import { fenceParameters, inGroup, listed, lossInWords, sentence } from './sentence'
+import { fenceParameters, listed, lossInWords, sentence } from './sentence'
 import { reignKey } from './since'
 import { conflictsIn, tooFewFor } from './store'
 import type { Lineup, Survey } from './survey'
 import { authoritativeMembers, compareFences, fenceLabel, fenceText, leads, mainGroup, nameOf, surveyOf } from './survey'
-import { DEFAULT_THRESHOLDS } from './thresholds'
 import type { ClusterEvent, Sentence, Severity, Thresholds } from './types'
 
-interface Pair {
+export interface Pair {
   readonly before: Survey
   readonly after: Survey
   readonly earlier: Earlier | null
 }
 
-type Draft = Pick<ClusterEvent, 'kind' | 'severity' | 'sentence'> & { readonly nodeId?: string }
+export type Draft = Pick<ClusterEvent, 'kind' | 'severity' | 'sentence'> & { readonly nodeId?: string }
 
-const draft = (kind: ClusterEvent['kind'], severity: Severity, words: Sentence, nodeId?: string): Draft =>
+export const draft = (kind: ClusterEvent['kind'], severity: Severity, words: Sentence, nodeId?: string): Draft =>
   nodeId === undefined ? { kind, severity, sentence: words } : { kind, severity, sentence: words, nodeId }
 
 /** Every (leader, fence) that some member names, by its text. */
@@ -200,7 +198,7 @@ function lossEvents({ before, after }: Pair): Draft[] {
 }
 
 /** What each member says anew: of itself and its links, of one group, or of both. */
-function memberDrafts(pair: Pair, about: 'members' | 'group' | 'both'): Draft[] {
+export function memberDrafts(pair: Pair, about: 'members' | 'group' | 'both'): Draft[] {
   return pair.after.voices.flatMap(({ id, name, observation: is }) => {
     const was = pair.before.byId.get(id)?.observation ?? null
     if (was === null || is === null || was === is) return []
@@ -210,31 +208,9 @@ function memberDrafts(pair: Pair, about: 'members' | 'group' | 'both'): Draft[] 
   })
 }
 
-const groupDrafts = (pair: Pair): Draft[] => [...lossEvents(pair), ...reignEvents(pair), ...quorumEvents(pair), ...memberEvents(pair), ...disagreementEvents(pair), ...conflictEvents(pair)]
+export const groupDrafts = (pair: Pair): Draft[] => [...lossEvents(pair), ...reignEvents(pair), ...quorumEvents(pair), ...memberEvents(pair), ...disagreementEvents(pair), ...conflictEvents(pair)]
 
-/**
- * What changed between two moments, in the order in which it is best read. The first moment ever (`previous` null) changes nothing.
- * `earlier` is what came before `next`: it tells who is back from who answers for the first time. Without it everybody is taken as back.
- */
-export function eventsBetween(
-  previous: ClusterMoment | null, next: ClusterMoment, thresholds: Thresholds = DEFAULT_THRESHOLDS, earlier: Earlier | null = null,
-): ClusterEvent[] {
-  if (previous === null) return []
-  const pairOf = (was: ClusterMoment, is: ClusterMoment, before: Earlier): Pair => {
-    const known = knownData(was, before)
-    return { before: surveyOf(was, was.atMs, thresholds, known.lost), after: surveyOf(is, is.atMs, thresholds, knownData(is, known).lost), earlier: earlier === null ? null : before }
-  }
-  const all = earlier ?? NOTHING_EARLIER
-  const [before, after] = [partsOf(previous, all.groups), partsOf(next, all.groups)]
-  const whole = pairOf(previous, next, all)
-  const drafts = before.size === 1 && after.size === 1 ? [...memberDrafts(whole, 'both'), ...groupDrafts(whole)] : [
-    ...memberDrafts(whole, 'members'),
-    // A group that begins or ends between the two moments has nothing to be compared with.
-    ...[...after].flatMap(([groupId, is]) => {
-      const was = before.get(groupId)
-      const pair = was === undefined ? null : pairOf(was, is, earlierOf(all, groupId))
-      return pair === null ? [] : [...memberDrafts(pair, 'group'), ...groupDrafts(pair)].map((each) => ({ ...each, sentence: inGroup(groupId, each.sentence) }))
-    }),
-  ]
-  return drafts.map((each) => ({ atMs: next.atMs, clusterId: next.clusterId, ...each }))
+export function pairOf(was: ClusterMoment, is: ClusterMoment, thresholds: Thresholds, earlier: Earlier | null): Pair {
+  const known = knownData(was, earlier ?? NOTHING_EARLIER)
+  return { before: surveyOf(was, was.atMs, thresholds, known.lost), after: surveyOf(is, is.atMs, thresholds, knownData(is, known).lost), earlier }
 }

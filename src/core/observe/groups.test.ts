@@ -23,7 +23,7 @@ describe('a cluster of several groups', () => {
     expect(say(well.sentence)).toBe('Writes go on. Each of 2 groups can lose 1.')
     expect([well.state, well.issues]).toEqual(['quorate', []])
     const ill = derive(hurt, NOW + 1, undefined, [calm])
-    expect(say(ill.sentence)).toBe('Writes have stopped. 1 of 3 voters answers. n4, n5 are down for 1 ms. Worst group: mail. Groups in this state: 1 of 2.')
+    expect(say(ill.sentence)).toBe('Writes go on for 1 of 2 groups. 1 of 2 groups takes no writes (mail). n4, n5 are down for 1 ms.')
     expect(ill.groups.map(({ groupId, state, margin, sentence }) => [groupId, state, margin.voters, margin.canLose, say(sentence)])).toEqual([
       ['mail', 'no-quorum', 3, -2, 'Writes have stopped. 1 of 3 voters answers. n4, n5 are down for 1 ms.'],
       ['orders', 'quorate', 3, 1, 'Writes go on. n1 leads (term 7). 3 of 3 voters agree; can lose 1.'],
@@ -32,7 +32,7 @@ describe('a cluster of several groups', () => {
 
   test('tells of each group what is its own, and of members once', () => {
     expect(derive(hurt, NOW + 1, undefined, [calm]).issues.map(({ key, sentence }) => [key, say(sentence)])).toEqual([
-      ['quorum-lost@mail', 'Group mail: Quorum lost. 1 of 3 voters answers; 2 are needed. Writes have stopped.'],
+      ['quorum-lost@groups', 'Group mail: Quorum lost. 1 of 3 voters answers; 2 are needed. Writes have stopped.'],
       ['node-failed:n4', 'n4 does not answer: its process is not running.'], ['node-failed:n5', 'n5 does not answer: its process is not running.'],
     ])
     expect(eventsBetween(calm, hurt).map(({ sentence }) => say(sentence))).toEqual([

@@ -229,7 +229,7 @@ function misbehaviour({ survey }: IssueInput): HealthIssue[] {
   })
 }
 
-const OF_GROUPS = [dataLost, quorumIssues, primaryIssues, disagreementIssues, replicationLag]
+const OF_GROUPS = [dataLost, quorumIssues, primaryIssues, disagreementIssues, lowAvailability, replicationLag]
 const ALL = [dataLost, nodeFailed, memberDamaged, quorumIssues, primaryIssues, disagreementIssues, linkFailed, lowAvailability, highLatency, replicationLag, misbehaviour, clusterAlarms, engineAlarms, engineIssues]
 
 /** Finds the issues of the members and links, of one group, or of both. A cluster that was stopped on purpose has none. */

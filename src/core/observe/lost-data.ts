@@ -23,6 +23,8 @@ export interface KnownData {
   readonly lost: ReadonlyMap<string, LostData>
 }
 
+export const NOTHING_KNOWN: KnownData = { words: new Map(), lost: new Map() }
+
 const indexOf = (position: LogObservation['last']): bigint | null => (isUnknown(position) ? null : position.value)
 
 function furthest(before: Word | undefined, { log, route, role }: GroupObservation): Word | undefined {

@@ -55,9 +55,11 @@ export function samplesOf(observation: NodeObservation): Sample[] {
  * As with reported lag, `nodeId` is the leader and `peerId` the follower. Call it once per change of the moment.
  */
 export function samplesOfLag(derivation: ClusterDerivation): Sample[] {
-  return derivation.lag.flatMap((lag): Sample[] => {
-    // Charts know members, not groups: the lag in one of several groups says nothing of the others.
-    if (lag.basis !== 'self-report-difference' || derivation.groups.length > 0) return []
+  // Charts know members, not groups: the lag in one of a member's groups says nothing of its others.
+  const inOne = new Set(derivation.totals?.members.flatMap(({ nodeId, groups }) => (groups === 1 ? [nodeId] : [])))
+  const lags = derivation.totals === undefined ? derivation.lag : derivation.groups.flatMap(({ lag }) => lag.filter(({ nodeId }) => inOne.has(nodeId)))
+  return lags.flatMap((lag): Sample[] => {
+    if (lag.basis !== 'self-report-difference') return []
     const about = { nodeId: lag.by, peerId: lag.nodeId, atMs: lag.atMs }
     const entries: Sample[] = isUnknown(lag.entries) ? [] : [{ ...about, metric: 'lag-entries', value: Number(lag.entries) }]
     const bytes: Sample[] = isUnknown(lag.bytes) ? [] : [{ ...about, metric: 'lag-bytes', value: Number(lag.bytes) }]

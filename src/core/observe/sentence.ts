@@ -1,8 +1,8 @@
-import type { Fence, Measured } from '../observation'
+import type { Fence, GroupKind, Measured } from '../observation'
 import { isUnknown } from '../observation'
 import type { Survey, Voice } from './survey'
 import { fenceLabel, nameOf } from './survey'
-import type { LostData, MemberState, Sentence } from './types'
+import type { LostData, MemberState, QuorumMargin, Sentence } from './types'
 
 /** Whose word a derived claim is when no single member said it. */
 export const CONSOLE = 'console'
@@ -28,8 +28,23 @@ export function listed(voices: readonly Pick<Voice, 'name'>[]): string {
 
 export const about = (key: string, voices: readonly Pick<Voice, 'name'>[], more: Sentence['parameters'] = {}): Sentence => sentence(key, { names: listed(voices), count: voices.length, ...more })
 
-/** The same sentence about one group of several. */
-export const inGroup = (group: string, { key, parameters }: Sentence): Sentence => sentence('group.says', { ...parameters, groupKey: key, group })
+/** How many groups a sentence names. */
+export const GROUPS_NAMED_MAX = 3
+
+/** `first` are the first of `count` groups. */
+export const groupsListed = (first: readonly string[], count: number): string => `${first.slice(0, GROUPS_NAMED_MAX).join(', ')}${count > GROUPS_NAMED_MAX ? ', …' : ''}`
+
+/** The same sentence about the first of some groups, for which it holds alike. `first` names some of them. */
+export function inGroups(kind: GroupKind, [group = '', ...others]: readonly string[], count: number, { key, parameters }: Sentence): Sentence {
+  const words = { ...parameters, groupKey: key, group, kindKey: `group.noun.${kind}` }
+  return count === 1 ? sentence('group.one', words) : sentence('group.many', { ...words, more: count - 1, groups: groupsListed(others, count - 1) })
+}
+
+/** What a group that takes no writes can lose, or what is lost without it. */
+export function servingInWords(kind: GroupKind, { agreeing, voters, needed, canLose }: QuorumMargin): Sentence {
+  const how = canLose === null ? 'unknown' : canLose < 0 ? 'lost' : canLose === 0 ? 'edge' : 'spare'
+  return sentence(`groups.${kind}.${how}`, { agreeing, voters, needed, canLose: canLose ?? 0 })
+}
 
 /** Of a console that is late: how old the rest is, and what it says. */
 export function behindSentence(last: MemberState, forMs: number): Sentence {

@@ -5,6 +5,8 @@
  * parameters. One that ends in `AtMs` is a time of day; any other that ends in `Ms` is a duration, to be written as people do ("12 s").
  * Numbers that decide between singular and plural come as numbers. A fence travels as text, for it may exceed 2^53.
  */
+import { GROUP_SENTENCES } from './group-sentences'
+
 const FENCED = ['leader', 'fenceKey', 'fence'] as const
 const COUNTS = ['answering', 'agreeing', 'voters'] as const
 
@@ -83,8 +85,6 @@ export const SENTENCES = {
   'trouble.no-vote': ['names'],
   'trouble.mute': ['names', 'count'],
   'trouble.misbehaves': ['names', 'count'],
-  'state.groups.quorate': ['groups', 'canLose'],
-  'state.groups.worst': ['group', 'alike', 'groups'],
   'state.overrun': ['names', 'most'],
   'state.starting': ['answering', 'voters'],
   'state.stopped': ['voters'],
@@ -96,6 +96,8 @@ export const SENTENCES = {
   'state.behind.unseen': ['forMs'],
   'state.behind.last-seen': ['forMs', 'lastKey'],
 
+  ...GROUP_SENTENCES,
+  // Events that earlier versions recorded have this key.
   'group.says': ['groupKey', 'group'],
   'refill.others': [],
   'refill.view': [],

@@ -102,7 +102,7 @@ export function compareFences(left: Fence, right: Fence): number | null {
   return left.value < right.value ? -1 : left.value > right.value ? 1 : 0
 }
 
-/** What a member says of its replication group; null if it takes part in several, which are looked at one by one (`partsOf`). */
+/** What a member says of its replication group; null if it takes part in several, which are looked at one by one (`partOf`). */
 export function mainGroup(observation: NodeObservation): GroupObservation | null {
   const groups = dataGroups(observation)
   return groups.length === 1 && !onlyVotes(observation) ? (groups[0] ?? null) : null
@@ -117,7 +117,7 @@ export const isFedFromAfar = ({ leaderId }: GroupObservation): boolean => isUnkn
 /** All members but those that only vote on who belongs. */
 export const holdersIn = ({ voices, lineup }: Survey): readonly Voice[] => (lineup === null ? voices : voices.filter((voice) => !lineup.witnesses.includes(voice)))
 
-export const nameOf = (survey: Survey, id: string): string => survey.byId.get(id)?.name ?? id
+export const nameOf = (survey: Survey, id: string): string => survey.byId.get(id)?.name ?? survey.moment.outsiders?.find((each) => each.id === id)?.name ?? id
 
 const isAnswering = (observation: NodeObservation, nowMs: number, staleAfterMs: number): boolean =>
   observation.reachability === 'ok' && nowMs - observation.atMs <= staleAfterMs
@@ -153,9 +153,10 @@ export function authoritativeMembers({ moment, nowMs, thresholds, rosterOf }: Pi
   let best: { fence: bigint; leading: boolean; members: readonly MemberClaim[] } | null = null
   for (const observation of moment.observations) {
     const group = isAnswering(observation, nowMs, thresholds.staleAfterMs) ? mainGroup(observation) : null
-    if (group === null || isUnknown(group.members) || isUnknown(group.fence)) continue
+    // A primary forgets its standbys when they die. The leader of an engine that tells no terms still knows its members.
+    if (group === null || isUnknown(group.members) || (group.rule === 'primary' && group.kind !== undefined) || (isUnknown(group.fence) && group.role !== 'leader')) continue
     if (!rosterOf(group.members).ids.has(observation.nodeId)) continue
-    const candidate = { fence: group.fence.value, leading: leads(group), members: group.members }
+    const candidate = { fence: isUnknown(group.fence) ? -1n : group.fence.value, leading: leads(group), members: group.members }
     const better = best === null || candidate.fence > best.fence || (candidate.fence === best.fence && candidate.leading && !best.leading)
     // A candidate alone in a newer term does not decide who is a member: a leader's word goes before it.
     if (best?.leading === true && !candidate.leading) continue

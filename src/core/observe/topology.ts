@@ -83,14 +83,14 @@ function measuredLinks(survey: Survey): TopologyLink[] {
     linkBetween(survey, voices[Math.floor(place / voices.length)] as Voice, voices[place % voices.length] as Voice, ends.get(place)))
 }
 
+export const assumedLink = (from: string, to: string): TopologyLink =>
+  ({ from, to, state: 'unknown', rttMs: unknown('not-supported'), bytesPerSecond: unknown('not-supported'), messagesPerSecond: {} })
+
 /** Engines that measure no links still have a flow from the leader to each of the others; what it is like is unknown. */
 function assumedLinks(survey: Survey): TopologyLink[] {
   const leader = leadingVoice(survey)
   if (leader === null) return []
-  const none = unknown('not-supported')
-  return survey.voices
-    .filter((voice) => voice.id !== leader.id)
-    .map((voice) => ({ from: leader.id, to: voice.id, state: 'unknown' as const, rttMs: none, bytesPerSecond: none, messagesPerSecond: {} }))
+  return survey.voices.filter((voice) => voice.id !== leader.id).map((voice) => assumedLink(leader.id, voice.id))
 }
 
 export function topologyOf(survey: Survey): ClusterDerivation['topology'] {

@@ -1,5 +1,5 @@
 /** What the pure derivations make of a ClusterMoment. Screens, alerts and the command line show these and derive nothing else. */
-import type { Claim, EngineRuleCode, Fence, Lag, Measured, Position, Reachability, Role, Route, StoreObservation } from '../observation'
+import type { Claim, EngineRuleCode, Fence, GroupKind, Lag, Measured, Position, Reachability, Role, Route, StoreObservation } from '../observation'
 import type { MetricName } from './metrics'
 
 /**
@@ -155,6 +155,8 @@ export interface HealthIssue {
   readonly measure?: { readonly value: number; readonly limit: number; readonly unit: LimitUnit | 'voters' }
   /** Of an engine's rule: it often follows from another failure, and then belongs to the incident of that failure. */
   readonly isEffect?: true
+  /** In a cluster of several groups: how many groups have this issue, and the worst of them. */
+  readonly groups?: { readonly count: number; readonly worst: readonly string[] }
 }
 
 export type LimitUnit = 'ms' | 'share' | 'entries' | 'days' | 'changes' | 'bytes' | 'count'
@@ -249,7 +251,30 @@ export interface GroupDerivation {
   readonly store?: StoreDerivation
 }
 
-/** Of several groups the worst one gives the leader, the margin and everything else that is a group's own; the sentence speaks for all of them. */
+/** One group of several, as lists show it. */
+export interface GroupBrief extends Omit<GroupDerivation, 'matrix' | 'positions'> {
+  readonly kind: GroupKind
+  readonly need: Need
+  /** `role` is the member's own word. */
+  readonly members: readonly { readonly nodeId: string; readonly name: string; readonly role: Measured<Role>; readonly agrees: boolean }[]
+  /** What is wrong with it; null if nothing is. */
+  readonly ailment: Sentence | null
+}
+
+/** stopped: has no quorum · edge: cannot lose a member · reduced: lacks a member, and can lose another · lagging: a member is over the limit of lag. */
+export const GROUP_CONDITIONS = ['stopped', 'edge', 'reduced', 'lagging', 'unknown'] as const
+export type GroupCondition = (typeof GROUP_CONDITIONS)[number]
+
+export interface GroupTotals {
+  readonly total: number
+  /** Each kind that the cluster has, the most telling first. */
+  readonly kinds: readonly { readonly kind: GroupKind; readonly total: number }[]
+  readonly conditions: Readonly<Record<GroupCondition, number>>
+  /** In how many groups each member is, how many it leads, and how many would stop or stay stopped without it. */
+  readonly members: readonly { readonly nodeId: string; readonly groups: number; readonly leads: number; readonly neededBy: number }[]
+}
+
+/** Of several groups the worst one that takes writes gives the leader, the margin and all else that is a group's own; the sentence speaks for all of them. */
 export interface ClusterDerivation extends Omit<GroupDerivation, 'groupId' | 'state'> {
   readonly clusterId: string
   /** As of when: earlier than asked for where the console had not heard that far. */
@@ -258,8 +283,12 @@ export interface ClusterDerivation extends Omit<GroupDerivation, 'groupId' | 'st
   readonly need: Need
   readonly topology: { readonly nodes: readonly TopologyNode[]; readonly links: readonly TopologyLink[] }
   readonly issues: readonly HealthIssue[]
-  /** Each group, worst first. Empty if there is only one. */
-  readonly groups: readonly GroupDerivation[]
+  /** The worst groups, worst first. Empty if there is only one. */
+  readonly groups: readonly GroupBrief[]
+  /** Of several groups: the one whose leader, margin and matrix these are. */
+  readonly groupId?: string
+  /** Left out if there is only one group. */
+  readonly totals?: GroupTotals
 }
 
 /** Proof that acknowledged data is lost. */

@@ -2,6 +2,7 @@
  * Every sentence in English: for the command line, notifications and logs, and the English catalogue of the screens. A bar parts singular from
  * plural.
  */
+import { GROUPS_IN_ENGLISH } from './group-sentences'
 import type { SentenceKey } from './sentences'
 import type { Sentence } from './types'
 
@@ -82,8 +83,6 @@ export const ENGLISH = {
   'trouble.no-vote': '{names} does not follow the configuration group | {names} do not follow the configuration group',
   'trouble.mute': '{names} says nothing to the others | {names} say nothing to the others',
   'trouble.misbehaves': '{names} has broken the protocol, according to other members | {names} have broken the protocol, according to other members',
-  'state.groups.quorate': 'Each of {groups} groups can lose {canLose}.',
-  'state.groups.worst': 'Worst group: {group}. Groups in this state: {alike} of {groups}.',
   'state.overrun': 'Do not trust this cluster. {names} have broken the protocol, according to other members, and the group tolerates only {most}.',
   'state.starting': 'Starting. {answering} of {voters} voters answers; no leader has been elected yet. | Starting. {answering} of {voters} voters answer; no leader has been elected yet.',
   'state.stopped': 'Stopped. Its only voter was stopped. | Stopped. All {voters} voters were stopped.',
@@ -95,6 +94,7 @@ export const ENGLISH = {
   'state.behind.unseen': 'This console is behind. What it shows is {forMs} old.',
   'state.behind.last-seen': 'This console is behind. What it shows is {forMs} old; the cluster was last seen {lastKey}.',
 
+  ...GROUPS_IN_ENGLISH,
   'group.says': 'Group {group}: {groupKey}',
   'refill.others': 'the others to say where they are',
   'refill.view': 'a later view',
@@ -320,6 +320,12 @@ const COUNTED = ['count', 'answering', 'agreeing', 'voters'] as const
 
 export const counted = (parameters: Parameters): number | undefined => COUNTED.map((name) => parameters[name]).find((value) => typeof value === 'number')
 
+/** Parameters that count groups, of which there may be thousands. */
+const TALLIES = ['count', 'going', 'total', 'more']
+
+/** "4,180". */
+export const countInWords = (count: number): string => String(count).replaceAll(/\B(?=(\d{3})+$)/g, ',')
+
 const hasWords = (key: string): key is SentenceKey => Object.hasOwn(ENGLISH, key)
 
 /**
@@ -341,6 +347,7 @@ export function say({ key, parameters, rest }: Sentence, further: Readonly<Recor
       if (value === undefined) return ''
       if (name.endsWith('Key') && typeof value === 'string') return say({ key: value, parameters }, further, units)
       if (name.endsWith('AtMs') && typeof value === 'number') return timeInWords(value)
+      if (typeof value === 'number' && TALLIES.includes(name)) return countInWords(value)
       return name.endsWith('Ms') && typeof value === 'number' ? durationInWords(value, units) : String(value)
     })
     .replaceAll(/ +(?=[ .;,])/g, '')

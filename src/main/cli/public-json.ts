@@ -63,7 +63,7 @@ const publicConfiguration = ({ route, members, outside, witnesses, limitedBy, gr
 
 const publicStore = ({ read, write, pairs, onOneDisk, conflicts, heldUp }: StoreDerivation) => ({ read, write, pairs, onOneDisk, conflicts, heldUp })
 
-function publicWords({ state, sentence, leader, fence, margin, disagreements, lag, configuration, store }: Omit<GroupDerivation, 'state' | 'groupId'> & Pick<ClusterDerivation, 'state'>) {
+function publicWords({ state, sentence, leader, fence, margin, disagreements, lag, configuration, store }: Omit<GroupDerivation, 'state' | 'groupId' | 'matrix' | 'positions'> & Pick<ClusterDerivation, 'state'>) {
   return {
     state,
     sentence: inWords(sentence),

@@ -1,5 +1,5 @@
 /** Follows who leads a cluster: a time without a leader, and an election, are signs. Pure. */
-import type { Sentence } from '../../../core/observe'
+import { takesWrites, type Sentence } from '../../../core/observe'
 import { words } from './case'
 import { INCIDENT_LIMITS } from './limits'
 import { nameIn, type Scene, type Sign } from './signs'
@@ -55,9 +55,9 @@ export class Reigns {
 
   /** Returns the sign of the vacancy that lasts, or that still waits for its cause. */
   step(scene: Scene, isPlanned: boolean): Sign | null {
-    const { atMs, state, groups } = scene.derivation
+    const { atMs, state, totals } = scene.derivation
     // Of several groups the derivation names the leader of the worst, which may be another group at any time.
-    if (groups.length > 0) return null
+    if (totals !== undefined && totals.kinds.filter(({ kind }) => takesWrites(kind)).reduce((sum, { total }) => sum + total, 0) !== 1) return null
     const [before, now] = [this.last, reignIn(scene)]
     this.last = now ?? before
     const hasEnded = now === null ? state === 'no-quorum' : before !== null && !isSame(before, now)

@@ -1,0 +1,107 @@
+/** A cluster of several groups: members and links are looked at once, the worst groups one by one, and all others by their shapes. */
+import { present } from '../base'
+import { unknown, type ClusterMoment } from '../observation'
+import { CONDITIONS, deriveRow } from './census'
+import { briefOf, findingsOf, inFull, issuesIn, needIn, type Derived } from './derive-group'
+import type { Earlier } from './earlier'
+import { sentenceOfAll } from './group-answers'
+import { partOf, type Census, type GroupRow, type Verdict } from './group-table'
+import { GROUP_KINDS, GROUPS_SHOWN_MAX, takesWrites, withoutGroups } from './groups'
+import { issuesOf } from './issues'
+import { GROUPS_NAMED_MAX, inGroups } from './sentence'
+import { surveyOf, type Survey } from './survey'
+import { assumedLink, nodesOf, topologyOf } from './topology'
+import { GROUP_CONDITIONS, type ClusterDerivation, type GroupTotals, type HealthIssue, type MemberState, type Thresholds, type TopologyNode } from './types'
+import { vitalIssuesOf } from './vital-issues'
+
+export function totalsOf({ cohorts, ranked }: Census): GroupTotals {
+  const count = (holds: (verdict: Verdict, first: GroupRow | undefined) => boolean): number => [...cohorts].reduce((sum, [verdict, rows]) => sum + (holds(verdict, rows[0]) ? rows.length : 0), 0)
+  const members = new Map<string, { nodeId: string; groups: number; leads: number; neededBy: number }>()
+  for (const [{ leaderId, state, margin }, rows] of cohorts) {
+    for (const [at, nodeId] of rows[0]?.ids.entries() ?? []) {
+      const member = members.get(nodeId) ?? { nodeId, groups: 0, leads: 0, neededBy: 0 }
+      const isNeeded = margin.critical.includes(nodeId) || (state !== 'quorate' && state !== 'at-risk' && rows[0]?.words[at] !== null)
+      members.set(nodeId, { nodeId, groups: member.groups + rows.length, leads: member.leads + (leaderId === nodeId ? rows.length : 0), neededBy: member.neededBy + (isNeeded ? rows.length : 0) })
+    }
+  }
+  return {
+    total: ranked.length, members: [...members.values()].sort((one, other) => (one.nodeId < other.nodeId ? -1 : 1)),
+    kinds: GROUP_KINDS.map((kind) => ({ kind, total: count((_verdict, first) => first?.kind === kind) })).filter(({ total }) => total > 0),
+    conditions: Object.fromEntries(GROUP_CONDITIONS.map((name) => [name, count(CONDITIONS[name])])) as GroupTotals['conditions'],
+  }
+}
+
+/** A member that only its groups name is a member of the cluster, too. */
+function membersOf({ moment, cohorts }: Census): ClusterMoment {
+  const expected = new Map(moment.expected.map((each) => [each.id, each]))
+  for (const [row] of cohorts.values()) {
+    if (row?.ids.some((id) => !expected.has(id))) for (const each of partOf(moment, row).expected) if (!expected.has(each.id)) expected.set(each.id, each)
+  }
+  return { ...withoutGroups(moment), expected: [...expected.values()] }
+}
+
+/** One issue for all groups that have it, in the words of the worst of them. Its key names no group, so that it stays while groups come and go. */
+function foldedIssues({ cohorts }: Census, derivedOf: (row: GroupRow) => Derived, writers: number): HealthIssue[] {
+  const folds = new Map<string, { key: string; first: GroupRow; count: number; worst: string[] }>()
+  for (const [{ issues }, rows] of cohorts) {
+    const first = present(rows[0], 'a cohort has a group')
+    for (const key of issues) {
+      const name = `${key}@${takesWrites(first.kind) ? 'groups' : first.kind}`
+      const fold = folds.get(name) ?? { key, first, count: 0, worst: [] }
+      const worst = [...fold.worst, ...rows.slice(0, GROUPS_NAMED_MAX + 1).map(({ groupId }) => groupId)].slice(0, GROUPS_NAMED_MAX + 1)
+      folds.set(name, { ...fold, count: fold.count + rows.length, worst })
+    }
+  }
+  return [...folds].flatMap(([name, { key, first, count, worst }]) => issuesIn(derivedOf(first)).filter((issue) => issue.key === key).map((issue) => {
+    const isPlain = takesWrites(first.kind) ? writers === 1 : issue.sentence.key.startsWith('groups.')
+    return { ...issue, key: name, groups: { count, worst }, sentence: isPlain ? issue.sentence : inGroups(first.kind, worst, count, issue.sentence) }
+  }))
+}
+
+/** A member has the role that it has in its only group, or in the meta group. A member of many groups is a leader if it leads any. */
+function topologyOfAll({ cohorts }: Census, survey: Survey, totals: GroupTotals, derivedOf: (row: GroupRow) => Derived): ClusterDerivation['topology'] {
+  const firsts = [...cohorts].flatMap(([{ leaderId }, [row]]) => (row === undefined ? [] : [{ row, leaderId }]))
+  const withRole = (node: TopologyNode): TopologyNode => {
+    const tally = totals.members.find(({ nodeId }) => nodeId === node.id)
+    if (survey.byId.get(node.id)?.answering !== true) return node
+    const row = firsts.find((each) => (tally?.groups === 1 || each.row.kind === 'meta') && each.row.ids.includes(node.id))?.row
+    const own = row && nodesOf(derivedOf(row).survey).find(({ id }) => id === node.id)
+    if (own !== undefined && typeof own.role === 'string') return own
+    return { ...node, role: tally === undefined ? 'observer' : tally.leads > 0 ? 'leader' : 'follower', fence: unknown('not-supported') }
+  }
+  const { nodes, links } = topologyOf(survey)
+  const flows = new Map(firsts.flatMap(({ row: { ids }, leaderId }) =>
+    (leaderId !== null && ids.includes(leaderId) ? ids.filter((id) => id !== leaderId).map((id) => [`${leaderId}>${id}`, assumedLink(leaderId, id)] as const) : [])))
+  return { nodes: nodes.map(withRole), links: links.length > 0 ? links : [...flows].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, link]) => link) }
+}
+
+/** Writes stop only with a group that takes them. Whatever else is not as built puts the cluster at risk. */
+function stateOfAll({ cohorts }: Census, members: Survey): MemberState {
+  const all = [...cohorts].map(([{ state }, [row]]) => ({ state, writes: row !== undefined && takesWrites(row.kind) }))
+  const writing = all.filter(({ writes }) => writes).map(({ state }) => state)
+  if (writing.includes('no-quorum')) return 'no-quorum'
+  const [worst] = writing.length > 0 || members.voices.some(({ answering }) => answering) ? writing : all.map(({ state }) => state)
+  if (worst !== undefined && !writing.includes('quorate') && !writing.includes('at-risk')) return worst
+  return all.every(({ state }) => state === 'quorate') && members.voters.every(({ answering }) => answering) ? 'quorate' : 'at-risk'
+}
+
+export function deriveAll(census: Census, asOfMs: number, thresholds: Thresholds, earlier: Earlier): ClusterDerivation {
+  const { moment, ranked } = census
+  const derived = new Map<GroupRow, Derived>()
+  const derivedOf = (row: GroupRow): Derived => present(derived.get(row) ?? derived.set(row, deriveRow(row, moment, asOfMs, thresholds, earlier)).get(row), 'it was just set')
+  const groups = ranked.slice(0, GROUPS_SHOWN_MAX).map(({ row, verdict }) => briefOf(row.groupId, derivedOf(row), verdict.need))
+  const writing = ranked.filter(({ row }) => takesWrites(row.kind))
+  const { row, verdict } = present(writing[0] ?? ranked[0], 'a census has a group')
+  const [worst, totals, survey] = [derivedOf(row), totalsOf(census), surveyOf(membersOf(census), asOfMs, thresholds)]
+  const topology = topologyOfAll(census, survey, totals, derivedOf)
+  const issues = [
+    ...foldedIssues(census, derivedOf, writing.length), ...issuesOf({ ...worst.group, survey, links: topology.links }, 'members'), ...vitalIssuesOf(survey, earlier.vitals),
+  ]
+  const state = stateOfAll(census, survey)
+  const whole = { ...worst, earlier: { ...worst.earlier, strainedSinceMs: earlier.strainedSinceMs } }
+  const need = needIn(whole, issues)
+  return {
+    clusterId: moment.clusterId, atMs: asOfMs, ...inFull(worst), groupId: row.groupId, state, need: need === 'well' && state === 'at-risk' ? 'watch' : need,
+    sentence: sentenceOfAll(census, findingsOf(whole, issues), briefOf(row.groupId, worst, verdict.need), survey), topology, issues, groups, totals,
+  }
+}
