@@ -1,5 +1,5 @@
 /** When things began. A beginning is known only if the console also saw the moment before it. */
-import { isUnknown, type Fence, type Measured } from '../observation'
+import { isUnknown, unknown, type Fence, type Measured } from '../observation'
 import { lacksMajority } from './margin'
 import { fenceText, type Survey } from './survey'
 import type { MemberState } from './types'
@@ -18,6 +18,10 @@ export interface Beginnings {
 
 export const reignKey = (leaderId: string, fence: Measured<Fence>): string => `${isUnknown(fence) ? '' : fenceText(fence)} ${leaderId}`
 
+/** A leader whose fence is heard late, or is not heard for a while, has not begun anew. Returns the key that its reign had before that. */
+const sameReign = (reigns: Beginnings['reigns'], leaderId: string, fence: Measured<Fence>): string =>
+  (isUnknown(fence) ? ([...reigns.keys()].findLast((key) => key.endsWith(` ${leaderId}`)) ?? '') : reignKey(leaderId, unknown('not-reported')))
+
 export function beginningsOf(survey: Survey, state: MemberState, earlier: Beginnings & { readonly quorumAtMs: number | null; readonly answeredAtMs: ReadonlyMap<string, number> }): Beginnings {
   const { nowMs, voters, needed, thresholds } = survey
   const nowIfSeen = (beforeMs: number | null): number | null => (beforeMs !== null && nowMs - beforeMs <= thresholds.staleAfterMs ? nowMs : null)
@@ -29,7 +33,7 @@ export function beginningsOf(survey: Survey, state: MemberState, earlier: Beginn
   for (const { group } of voters) {
     if (typeof group?.leaderId !== 'string') continue
     const key = reignKey(group.leaderId, group.fence)
-    const known = earlier.reigns.get(key)
+    const known = earlier.reigns.get(earlier.reigns.has(key) ? key : sameReign(earlier.reigns, group.leaderId, group.fence))
     // A member that answered through the outage would have said that it leads.
     const heardAtMs = earlier.outage && (earlier.answeredAtMs.get(group.leaderId) ?? null)
     reigns.set(key, known === undefined ? (nowIfSeen(earlier.watchedAtMs) ?? nowIfSeen(heardAtMs)) : known)
