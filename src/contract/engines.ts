@@ -21,7 +21,7 @@ export interface EngineRule extends EngineLimit {
   readonly source: string
   /**
    * `says` tells what is wrong, and may hold {name}, {subject}, {detail}, {value} and {limit}; the last two are {valueMs} and {limitMs} for a duration.
-   * `cause` and `advice` hold no parameters.
+   * {reporters} names who reports it: these are {reporting} of the {answering} members that answer. `cause` and `advice` hold no parameters.
    */
   readonly words: Texts<Readonly<Record<'title' | 'says' | 'cause' | 'advice', string>>>
 }

@@ -146,6 +146,8 @@ function withQuorum(findings: Findings, beginnings: Beginnings): Sentence {
   const leads = whoLeads(survey, beginnings)
   const alarm = survey.voices.flatMap(({ answering, observation }) => (answering ? (observation?.alarms ?? []) : [])).find(stopsWrites)
   if (alarm !== undefined) return inOrder(sentence('writes.stopped'), leads, sentence(`writes.alarm.${alarm.code.toLowerCase()}`, { alarm: alarm.code }))
+  const refusal = findings.issues.find((issue) => issue.stopsWrites)
+  if (refusal !== undefined) return inOrder(sentence('writes.stopped'), leads, refusal.sentence)
   return inOrder(sentence('writes.go-on'), leads, ...whatIsWrong(findings))
 }
 

@@ -1,6 +1,6 @@
 /** Issues by the rules that an engine brings: its members report readings, and the rule says from which value a reading is an issue. */
 import type { NodeObservation, Reading } from '../observation'
-import { sentence } from './sentence'
+import { listed, sentence } from './sentence'
 import { nameOf, type Survey } from './survey'
 import type { EngineLimit, HealthIssue, LimitUnit, Sentence, Thresholds } from './types'
 import { bytesInWords } from './words'
@@ -28,17 +28,22 @@ function amount(name: 'value' | 'limit', value: number, unit: LimitUnit | undefi
 
 export function engineIssues({ survey }: { readonly survey: Survey }): HealthIssue[] {
   const found = new Map<string, HealthIssue>()
+  const answeringCount = survey.voices.filter((voice) => voice.answering).length
   for (const { id, name, answering, observation } of survey.voices) {
-    for (const [reading, { severity, limit, isEffect }] of answering && observation !== null ? brokenRules(observation, survey.thresholds) : []) {
+    for (const [reading, { severity, limit, isEffect, stopsWrites }] of answering && observation !== null ? brokenRules(observation, survey.thresholds) : []) {
       const { rule: code, value, about = id, subject = '', detail = '' } = reading
       // What others say of a member that is away follows from that, and its own issue says more.
       if (about !== null && survey.byId.get(about)?.answering === false) continue
       const key = [code, about ?? '', subject].join(':')
-      const words = { name: about === null ? name : nameOf(survey, about), subject, detail, ...(value !== undefined && amount('value', value, limit?.unit)), ...(limit && amount('limit', limit.value, limit.unit)) }
+      const by = [...new Set(found.get(key)?.by).add(id)]
+      const words = {
+        name: about === null ? name : nameOf(survey, about), subject, detail, ...(value !== undefined && amount('value', value, limit?.unit)), ...(limit && amount('limit', limit.value, limit.unit)),
+        reporters: listed(by.map((each) => ({ name: nameOf(survey, each) }))), reporting: by.length, answering: answeringCount,
+      }
       found.set(key, {
-        key, code, severity, clusterId: survey.moment.clusterId, ...(about !== null && { nodeId: about }), by: [...(found.get(key)?.by ?? []), id],
+        key, code, severity, clusterId: survey.moment.clusterId, ...(about !== null && { nodeId: about }), by,
         sentence: sentence(`issue.${code}`, words), cause: `cause.${code}`, advice: `advice.${code}`,
-        ...(limit && value !== undefined && { measure: { value, limit: limit.value, unit: limit.unit } }), ...(isEffect && { isEffect }),
+        ...(limit && value !== undefined && { measure: { value, limit: limit.value, unit: limit.unit } }), ...(isEffect && { isEffect }), ...(stopsWrites && { stopsWrites }),
       })
     }
   }

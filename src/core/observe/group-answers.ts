@@ -64,6 +64,8 @@ export function sentenceOfAll(census: Census, worst: Findings, brief: Pick<Group
   if (!members.voices.some(({ answering }) => answering)) return sentenceOf(findings)
   const serving = servingIn(census, writers > 0)
   if (writers === 1) return inOrder(sentenceOf(findings), ...serving, ...silence(silent.filter(({ id }) => !worst.survey.byId.has(id))))
+  const refusal = findings.issues.find(({ stopsWrites }) => stopsWrites)
+  if (refusal !== undefined) return inOrder(sentence('writes.stopped'), refusal.sentence, ...silence(silent))
   const issue = worstIssue(findings)
   const isAiling = silent.length === 0 && brief.ailment !== null && worst.state !== 'quorate' && takesWrites(brief.kind)
   const trouble = isAiling ? [inGroups(brief.kind, [brief.groupId], 1, brief.ailment)] : silence(silent)

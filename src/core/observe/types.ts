@@ -157,6 +157,8 @@ export interface HealthIssue {
   readonly isEffect?: true
   /** In a cluster of several groups: how many groups have this issue, and the worst of them. */
   readonly groups?: { readonly count: number; readonly worst: readonly string[] }
+  /** Of an engine's rule: the cluster refuses writes because of it. */
+  readonly stopsWrites?: true
 }
 
 export type LimitUnit = 'ms' | 'share' | 'entries' | 'days' | 'changes' | 'bytes' | 'count'
@@ -167,6 +169,8 @@ export interface EngineLimit {
   /** A reading above the value is an issue, or with `isLower` one below it. Null: every reading is. */
   readonly limit: { readonly value: number; readonly unit: LimitUnit; readonly isLower?: true } | null
   readonly isEffect?: true
+  /** While the rule is broken the cluster refuses writes, although its groups have leaders. */
+  readonly stopsWrites?: true
 }
 
 export interface Thresholds {

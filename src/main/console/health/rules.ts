@@ -46,9 +46,9 @@ export const asAlertRule = ({ code, pendingForMs, severity, isEffect, limit, sou
 
 /** The rules of an engine that are switched on, with the limits that the user has set. Without `rules`: as the engine brings them. */
 export function engineLimits(own: readonly EngineRule[], rules: readonly AlertRule[] = []): Pick<Thresholds, 'engineRules'> {
-  const limits = own.flatMap(({ code, severity, limit, isEffect }) => {
+  const limits = own.flatMap(({ code, severity, limit, isEffect, stopsWrites }) => {
     const set = rules.find((each) => each.code === code)
-    return set?.enabled === false ? [] : [[code, { severity, limit: limit && { ...limit, value: set?.limit?.value ?? limit.value }, ...(isEffect && { isEffect }) }] as const]
+    return set?.enabled === false ? [] : [[code, { severity, limit: limit && { ...limit, value: set?.limit?.value ?? limit.value }, ...(isEffect && { isEffect }), ...(stopsWrites && { stopsWrites }) }] as const]
   })
   return own.length === 0 ? {} : { engineRules: Object.fromEntries(limits) }
 }
