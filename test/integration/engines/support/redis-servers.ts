@@ -1,0 +1,57 @@
+/** Servers and sentinels of Redis, named by their addresses. Each has a password, and the monitoring user of the engine's README. */
+import { readFileSync } from 'node:fs'
+import type { Target } from '../../../../src/contract/engines'
+import { present } from '../../../../src/core/base'
+import { freePorts } from '../../support/ports'
+import { until } from '../../support/until'
+import { installed, PATIENCE_MS, Servers } from './servers'
+
+export const redisInstalled = (): boolean => installed('redis-server redis-sentinel', 'redis-server', 'redis-sentinel', 'redis-cli')
+
+export const ADMIN_PASSWORD = 'admin-sesame'
+export const MONITOR = { user: 'quorate', password: 'monitor-sesame' }
+/** Failures are noticed this late until a test asks for one, so that a stalled machine causes no failover. */
+export const LENIENT_MS = 120_000
+
+const README = readFileSync(new URL('../../../../src/main/console/engines/redis/README.md', import.meta.url), 'utf8')
+
+export const monitorOf = (kind: 'Server' | 'Sentinel' | 'Cluster'): string =>
+  `user ${present(new RegExp(`- ${kind}: \`ACL SETUSER (.*)\``).exec(README)?.[1], 'the README has the command').replace('PASSWORD', MONITOR.password)}`
+
+export const portOf = (name: string): string => name.slice(name.indexOf(':') + 1)
+export const freeNames = async (count: number): Promise<string[]> => (await freePorts(count)).map((port) => `127.0.0.1:${port}`)
+export const targetAt = (name: string, more: Partial<Target> = {}): Target => ({ engine: 'redis', endpoints: [name], tls: null, auth: MONITOR, ...more })
+
+export class RedisServers extends Servers {
+  constructor() {
+    super('redis')
+  }
+
+  /** Later lines of `settings` go before earlier ones. */
+  launch(name: string, program: 'redis-server' | 'redis-sentinel', settings: readonly string[]): void {
+    const ofData = ['save ""', `masterauth ${ADMIN_PASSWORD}`, 'repl-diskless-sync-delay 0', 'repl-timeout 600']
+    const lines = [`port ${portOf(name)}`, 'bind 127.0.0.1', `dir ${this.folder(portOf(name))}`, `requirepass ${ADMIN_PASSWORD}`, ...(program === 'redis-server' ? ofData : []), ...settings]
+    this.start(name, [program, this.file(`${portOf(name)}.conf`, `${lines.join('\n')}\n`)])
+  }
+
+  cli(name: string, ...argv: readonly string[]): Promise<string> {
+    return this.run(['redis-cli', '-p', portOf(name), ...argv], { REDISCLI_AUTH: ADMIN_PASSWORD })
+  }
+
+  /** One value of INFO, or of another command that answers like it. */
+  async field(name: string, field: string, ...command: readonly string[]): Promise<string> {
+    return new RegExp(`^${field}:(.*)`, 'm').exec(await this.cli(name, ...(command.length > 0 ? command : ['info'])))?.[1] ?? ''
+  }
+
+  async untilAll(names: readonly string[], pattern: RegExp, ...command: readonly string[]): Promise<void> {
+    for (const name of names) await until(`${pattern.source} in ${command.join(' ')} of ${name}`, PATIENCE_MS, async () => pattern.test(await this.cli(name, ...command).catch(() => '')))
+  }
+
+  /** The first becomes the primary of the others. */
+  async replicate([primary = '', ...replicas]: readonly string[]): Promise<void> {
+    this.launch(primary, 'redis-server', [monitorOf('Server')])
+    await this.untilAll([primary], /PONG/, 'ping')
+    for (const name of replicas) this.launch(name, 'redis-server', [monitorOf('Server'), `replicaof 127.0.0.1 ${portOf(primary)}`])
+    await this.untilAll(replicas, /master_link_status:up/, 'info', 'replication')
+  }
+}
