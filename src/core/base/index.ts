@@ -1,6 +1,7 @@
 export { AssertionError, assert, present, unreachable } from './assert'
 export { ByteReader, ByteWriter, fromHex, readWhole, toHex, utf8Decode, utf8Encode } from './bytes'
 export { crc32 } from './crc32'
+export { parseExactJson } from './exact-json'
 export { Inflights } from './inflights'
 export { fromJson, toJson, toPublicJson } from './json'
 export { lineReader } from './lines'
