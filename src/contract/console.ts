@@ -2,6 +2,7 @@
 import { clustersContract } from './clusters'
 import { conflictsContract } from './conflicts'
 import { enginesContract } from './engines'
+import { groupsContract } from './groups'
 import { healthContract } from './health'
 import { historyContract } from './history'
 import { hostsContract } from './hosts'
@@ -15,6 +16,7 @@ import { systemContract } from './system'
 
 export const consoleContract = {
   ...clustersContract,
+  ...groupsContract,
   ...conflictsContract,
   ...sandboxContract,
   ...loadContract,

@@ -29,3 +29,6 @@ export const protocolOptions = v.object(Object.fromEntries(Object.entries(OPTION
 
 /** The operator gives up the acknowledged writes that only this member holds. */
 export const acceptLoss = v.exactOptional(v.boolean())
+
+/** The name of a replication group, such as a queue with its virtual host. */
+export const groupId = v.pipe(v.string(), v.maxLength(1_024))

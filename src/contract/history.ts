@@ -3,7 +3,10 @@ import * as v from 'valibot'
 import type { ClusterMoment, NodeObservation } from '../core/observation'
 import { METRICS, type MetricName } from '../core/observe'
 import { call, stream } from './define'
-import { clusterId, nodeId, timeMs } from './fields'
+import { clusterId, groupId, nodeId, timeMs } from './fields'
+
+/** Of a member with more groups than this, the history keeps the figures of the worst only, and its moments and recordings leave the groups out. */
+export const GROUPS_RECORDED_WHOLE_MAX = 16
 
 export type Metric = MetricName
 
@@ -67,9 +70,9 @@ export const historyContract = {
   ),
   /** The cluster as it was: the latest word of each member at that time. */
   'history.moment': call<ClusterMoment>()(v.object({ clusterId, atMs: timeMs }), ['unavailable']),
-  /** A stretch to scrub through: the moment at its beginning, then every change in time order. */
+  /** A stretch to scrub through: the moment at its beginning, then every change in time order. With `groupId`, members speak of that group only. */
   'history.recording': call<{ readonly base: ClusterMoment; readonly changes: readonly NodeObservation[]; readonly completeUntilMs: number }>()(
-    v.object({ clusterId, fromMs: timeMs, toMs: timeMs, changesMax: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(5000)) }),
+    v.object({ clusterId, fromMs: timeMs, toMs: timeMs, changesMax: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(5000)), groupId: v.exactOptional(groupId) }),
     ['unavailable'],
   ),
   /** Newest first. `beforeId` pages on. */

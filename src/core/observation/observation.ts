@@ -288,6 +288,8 @@ export interface NodeObservation {
   /** In words, why it is not reachable. */
   readonly reason?: string
   readonly groups: readonly GroupObservation[]
+  /** The member told of more groups. They are left out to keep a message small. */
+  readonly hasMoreGroups?: true
   readonly links: readonly LinkObservation[]
   readonly alarms: readonly Alarm[]
   readonly readings?: readonly Reading[]

@@ -2,7 +2,7 @@
 import type { ClusterMoment } from '../observation'
 import { censusOf, deriveRow } from './census'
 import { deriveAll } from './derive-all'
-import { deriveGroup, inFull, issuesIn, needIn, sentenceIn, type Derived } from './derive-group'
+import { briefOf, deriveGroup, inFull, issuesIn, needIn, sentenceIn, type Derived } from './derive-group'
 import { earlierOf, type Earlier } from './earlier'
 import { onlyGroupId } from './groups'
 import { recall } from './remember'
@@ -53,8 +53,8 @@ export function derive(
 export function deriveOne(groupId: string, moment: ClusterMoment, thresholds: Thresholds, earlier: Earlier): { moment: ClusterMoment; derivation: ClusterDerivation } | null {
   const census = censusOf(moment, thresholds, earlier)
   if (census === null) return onlyGroupId(moment) === groupId ? { moment, derivation: { ...derive(moment, moment.atMs, thresholds, earlier), groupId } } : null
-  const row = census.named.find((each) => each.row.groupId === groupId)?.row
-  if (row === undefined) return null
-  const derived = deriveRow(row, moment, moment.atMs, thresholds, earlier)
-  return { moment: derived.survey.moment, derivation: { ...asCluster(derived), groupId } }
+  const found = census.named.find(({ row }) => row.groupId === groupId)
+  if (found === undefined) return null
+  const derived = deriveRow(found.row, moment, moment.atMs, thresholds, earlier)
+  return { moment: derived.survey.moment, derivation: { ...asCluster(derived), groupId, groups: [briefOf(groupId, derived, found.verdict.need)] } }
 }

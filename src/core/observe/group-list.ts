@@ -36,9 +36,12 @@ export function listGroups({ text, only, order, offset, limit, held }: GroupQuer
   return { matching: matching.length, rows: page.map(brief), held: missing.size === 0 ? [] : all.filter(({ row }) => missing.has(row.groupId)).map(brief) }
 }
 
-/** The moment with the words on those groups only that the derivation shows. */
+/** The moment with the words on those groups only that the derivation shows. A member of a single group keeps its word. */
 export function withShownGroups(moment: ClusterMoment, { groups, groupId, totals }: ClusterDerivation): ClusterMoment {
   if (totals === undefined || totals.total === groups.length) return moment
   const shown = new Set([groupId, ...groups.map((each) => each.groupId)])
-  return { ...moment, observations: moment.observations.map((each) => ({ ...each, groups: each.groups.filter((word) => shown.has(word.groupId)).slice(0, groups.length) })) }
+  return { ...moment, observations: moment.observations.map((each) => {
+    const words = each.groups.filter((word) => shown.has(word.groupId)).slice(0, groups.length)
+    return words.length === each.groups.length || each.groups.length === 1 ? each : { ...each, groups: words, hasMoreGroups: true }
+  }) }
 }

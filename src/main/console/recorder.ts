@@ -9,15 +9,15 @@ import type { LoadSample } from '../../contract/load'
 import { isUnderWay } from '../../contract/operations'
 import type { silencesContract } from '../../contract/silences'
 import type { Settings } from '../../contract/system'
-import { ok } from '../../core/base'
+import { fail, ok, type Result } from '../../core/base'
 import { shareOf, type HostFigures } from '../../core/host'
-import { isUnknown, type Measured } from '../../core/observation'
+import { isUnknown, type ClusterMoment, type Measured } from '../../core/observation'
 import { samplesOfLag, withHostIssues, type HostWord, type Sample, type Sentence } from '../../core/observe'
 import type { Handlers } from '../../wire/handlers'
 import { Backfill, type BackfillOptions } from './backfill'
 import { recordedEvent, type NewEvent } from './events'
 import { Health, Receivers, type AlertPersistence, type AlertTransition, type KeptList } from './health'
-import { historyHandlers, openHistory, type History } from './history'
+import { groupsWithFigures, historyHandlers, openHistory, type History } from './history'
 import { Incidents, startingIn, type Scene } from './incidents'
 import type { Settled } from './live'
 import { notificationText } from './words'
@@ -93,7 +93,7 @@ export class Recorder {
     const { clusterId } = moment
     for (const observation of observations) {
       this.backfill?.heard(observation)
-      this.history?.record(observation)
+      this.history?.record(observation, groupsWithFigures(derivation))
     }
     this.history?.recordExpected(clusterId, moment.atMs, moment.expected)
     if (observations.length > 0) this.history?.recordSamples(clusterId, samplesOfLag(derivation))
@@ -108,6 +108,10 @@ export class Recorder {
     this.health.observe(withHosts, startingIn(lab))
     this.incidents.observe({ moment, derivation: withHosts, events, alerts: this.health.open(clusterId), lab })
   }
+
+  /** A recorded moment with all of its groups. */
+  readonly past = (clusterId: string, atMs: number): Result<ClusterMoment, 'unavailable'> =>
+    this.history?.wholeMoment(clusterId, atMs) ?? fail('unavailable', 'No history is being recorded.', 'The notices tell why.')
 
   event(event: NewEvent): void {
     this.history?.recordEvents([event])

@@ -22,6 +22,7 @@ import { openCommandSocket, type CommandSocket } from './command-socket'
 import { BRIEF_HOLDER, openDataDirectory, openDocument, UnreadableFile, type DataDirectory, type DataDirectoryCode } from './data-directory'
 import { engineOf, Engines } from './engines'
 import { consoleEvent, endedEvent, GAP_TOLD_FROM_MS, operationEvents } from './events'
+import { groupHandlers } from './group-handlers'
 import { hostHandlers } from './host-handlers'
 import { takeUpNotices } from './left-notices'
 import { createLive, watchForSleep, type Live, type Settled, type SleepWatch } from './live'
@@ -382,7 +383,7 @@ export class ConsoleService {
     const { registry, engines, live, lists, notices, settings, statuses, recorder } = this
     return {
       ...conflictHandlers(this.sandboxOptions()),
-      ...clusterHandlers({ registry, live, lists }),
+      ...clusterHandlers({ registry, live, lists }), ...groupHandlers({ registry, live, past: recorder.past }),
       ...sandboxHandlers(this.sandboxOptions()),
       ...loadHandlers(this.sandboxOptions()),
       ...this.probes.handlers,

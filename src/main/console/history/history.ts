@@ -5,6 +5,7 @@ import type { EventFilter, HistoryExtent, RecordedEvent, SeriesPoints } from '..
 import { ok, type Result } from '../../../core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
 import { samplesOf, type Sample, type Sentence } from '../../../core/observe'
+import { Crowds, narrowed, unfolded } from './crowd'
 import { canLoad } from './database'
 import { documentText, saveDocument, type Documents } from './documents'
 import { matches } from './event-store'
@@ -52,6 +53,7 @@ export class History {
   private readonly statusListeners = new Set<() => void>()
   private readonly eventListeners = new Set<(event: RecordedEvent) => void>()
   private readonly expected = new Map<string, string>()
+  private readonly crowds = new Map<string, Crowds>()
   private readonly timer: NodeJS.Timeout | null
   private lastEventId = 0
   private retentionDays: number | null = null
@@ -97,9 +99,11 @@ export class History {
     return () => this.statusListeners.delete(listener)
   }
 
-  /** Takes an observation, and the samples in it. */
-  record(observation: NodeObservation): void {
-    this.keeper.take(observation.clusterId, observation, samplesOf(observation))
+  /** Takes an observation, and the samples in it. Of a member with many groups, only the groups of `withFigures` are kept with their figures. */
+  record(observation: NodeObservation, withFigures: ReadonlySet<string> = new Set()): void {
+    const crowds = this.crowds.get(observation.clusterId) ?? new Crowds()
+    this.crowds.set(observation.clusterId, crowds)
+    this.keeper.take(observation.clusterId, crowds.fold(observation, withFigures), samplesOf(observation))
   }
 
   /** Ends the segments of a cluster here: `recordPast` may later fill the time between them and the next observation. */
@@ -146,11 +150,16 @@ export class History {
   }
 
   moment(clusterId: string, atMs: number): Result<ClusterMoment, 'unavailable'> {
-    return this.keeper.read((stores) => momentAt(stores.observations, clusterId, atMs))
+    return this.keeper.read((stores) => momentAt(stores.observations, clusterId, atMs, (word) => narrowed(word, undefined)))
   }
 
-  recording(clusterId: string, fromMs: number, toMs: number, changesMax: number): Result<Recording, 'unavailable'> {
-    return this.keeper.read((stores) => recordingOf(stores.observations, clusterId, fromMs, toMs, changesMax))
+  /** With every group, which is too much for a message. */
+  wholeMoment(clusterId: string, atMs: number): Result<ClusterMoment, 'unavailable'> {
+    return this.keeper.read((stores) => momentAt(stores.observations, clusterId, atMs, unfolded))
+  }
+
+  recording(clusterId: string, fromMs: number, toMs: number, changesMax: number, groupId?: string): Result<Recording, 'unavailable'> {
+    return this.keeper.read((stores) => recordingOf(stores.observations, clusterId, fromMs, toMs, changesMax, groupId))
   }
 
   events(filter: EventFilter, beforeId: number | null, limit: number): Result<{ events: readonly RecordedEvent[]; more: boolean }, 'unavailable'> {
@@ -206,6 +215,7 @@ export class History {
   /** Deletes all that is known of a cluster. */
   forget(clusterId: string): void {
     this.expected.delete(clusterId)
+    this.crowds.delete(clusterId)
     this.keeper.durably((stores) => stores.forget(clusterId))
   }
 

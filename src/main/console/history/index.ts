@@ -1,2 +1,3 @@
+export { groupsWithFigures } from './crowd'
 export { historyHandlers } from './handlers'
 export { openHistory, History } from './history'

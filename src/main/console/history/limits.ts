@@ -18,8 +18,11 @@ export const HISTORY_LIMITS = {
   /** Observations of one member in one segment, and the longest stretch of one. */
   segmentRecords: 256,
   segmentAgeMsMax: 15 * 60_000,
-  /** Decoded segments kept at hand for scrubbing. */
+  /** A segment also ends once its changes are this long, so that it can be read again whatever members say. */
+  segmentCharactersMax: 2 * 1024 * 1024,
+  /** Decoded segments kept at hand for scrubbing, and their size in the file. */
   segmentsCached: 64,
+  segmentsCachedBytesMax: 2 * 1024 * 1024,
   /** Segments read for one answer: a few hundred milliseconds' work. */
   segmentsPerReadMax: 48,
   /** Answers stay below the wire's 4 MiB with room to spare. */

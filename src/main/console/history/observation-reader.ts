@@ -1,6 +1,7 @@
 /** Past moments and recordings, rebuilt from what the observation store keeps. */
 import { fromJson, toJson } from '../../../core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
+import { narrowed, type Recorded } from './crowd'
 import { HISTORY_LIMITS } from './limits'
 import type { ObservationStore, Stream } from './observation-store'
 import { isTurn } from './observation-stream'
@@ -47,14 +48,14 @@ function expectedAt(store: ObservationStore, clusterId: string, atMs: number): r
 }
 
 /** The cluster as it was. Each word carries the time at which it was said, so that silence shows as age. */
-export function momentAt(store: ObservationStore, clusterId: string, atMs: number): ClusterMoment {
+export function momentAt(store: ObservationStore, clusterId: string, atMs: number, told: (word: Recorded) => NodeObservation = (word) => word): ClusterMoment {
   const expected = expectedAt(store, clusterId, atMs)
   const observations: NodeObservation[] = []
   for (const stream of store.streamsOf(clusterId)) {
     const word = wordAt(store, stream, atMs)
     if (word === null) continue
     const isExpected = expected.length === 0 || expected.some(({ id }) => id === stream.nodeId)
-    if (isExpected || atMs - word.atMs <= HISTORY_LIMITS.formerMemberShownMs) observations.push(word)
+    if (isExpected || atMs - word.atMs <= HISTORY_LIMITS.formerMemberShownMs) observations.push(told(word))
   }
   return { clusterId, atMs, expected, observations }
 }
@@ -89,14 +90,16 @@ function* wordsIn(store: ObservationStore, stream: Stream, fromMs: number, toMs:
 }
 
 /** A stretch to scrub through. Where it is too long for one answer, `completeUntilMs` tells how far it goes. */
-export function recordingOf(store: ObservationStore, clusterId: string, fromMs: number, toMs: number, changesMax: number): Recording {
-  const base = momentAt(store, clusterId, fromMs)
+export function recordingOf(store: ObservationStore, clusterId: string, fromMs: number, toMs: number, changesMax: number, groupId?: string): Recording {
+  const first = momentAt(store, clusterId, fromMs)
+  const base = { ...first, observations: first.observations.map((each) => narrowed(each, groupId)) }
   const streams = store.streamsOf(clusterId)
   const readableMs = readableUntil(store, streams, fromMs, toMs)
-  const said = new Map(base.observations.map((each) => [each.nodeId, each]))
+  const said = new Map(first.observations.map((each) => [each.nodeId, each]))
   const all = streams
     .flatMap((stream) => thinned(wordsIn(store, stream, fromMs, readableMs), said.get(stream.nodeId), fromMs, readableMs))
     .sort((left, right) => left.atMs - right.atMs)
+    .map((each) => narrowed(each, groupId))
   let characters = toJson(base).length
   let each = 0
   let length = 0

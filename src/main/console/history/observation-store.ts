@@ -44,7 +44,7 @@ export class ObservationStore {
   private readonly streams = new Map<string, Map<string, Stream>>()
   private nextId = 1
   /** Most recently used last. */
-  private readonly decoded = new Map<number, readonly NodeObservation[]>()
+  private readonly decoded = new Map<number, { readonly observations: readonly NodeObservation[]; readonly bytes: number }>()
 
   constructor(db: Sqlite) {
     this.db = db
@@ -100,7 +100,8 @@ export class ObservationStore {
         done.push(() => (stream.stored = true))
       }
       const old = nowMs - (stream.head[0]?.atMs ?? nowMs) >= HISTORY_LIMITS.segmentAgeMsMax
-      if (stream.head.length >= HISTORY_LIMITS.segmentRecords || old || stream.isBrokenOff) {
+      const isLarge = stream.head.slice(1).reduce((sum, { patch }) => sum + patch.length, 0) >= HISTORY_LIMITS.segmentCharactersMax
+      if (stream.head.length >= HISTORY_LIMITS.segmentRecords || old || isLarge || stream.isBrokenOff) {
         done.push(this.sealStream(stream))
         continue
       }
@@ -135,13 +136,17 @@ export class ObservationStore {
   }
 
   readSegment(stream: Stream, id: number): readonly NodeObservation[] {
-    const known = this.decoded.get(id)
+    const data = this.decoded.has(id) ? null : this.db.prepare('SELECT data FROM segment WHERE id = ?').pluck().get(id)
+    const segment = this.decoded.get(id) ?? { observations: decodeSegment(stream.clusterId, stream.nodeId, data), bytes: data instanceof Uint8Array ? data.length : 0 }
     this.decoded.delete(id)
-    const observations = known ?? decodeSegment(stream.clusterId, stream.nodeId, this.db.prepare('SELECT data FROM segment WHERE id = ?').pluck().get(id))
-    this.decoded.set(id, observations)
-    const oldest = this.decoded.keys().next()
-    if (this.decoded.size > HISTORY_LIMITS.segmentsCached && oldest.done !== true) this.decoded.delete(oldest.value)
-    return observations
+    this.decoded.set(id, segment)
+    let bytes = [...this.decoded.values()].reduce((sum, each) => sum + each.bytes, 0)
+    for (const [oldest, each] of this.decoded) {
+      if (this.decoded.size <= HISTORY_LIMITS.segmentsCached && bytes <= HISTORY_LIMITS.segmentsCachedBytesMax) break
+      this.decoded.delete(oldest)
+      bytes -= each.bytes
+    }
+    return segment.observations
   }
 
   readHead(stream: Stream): NodeObservation[] {

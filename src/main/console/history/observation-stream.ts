@@ -2,6 +2,7 @@
 import { deflateSync, inflateSync } from 'node:zlib'
 import { applyPatch, fromJson, type Patch } from '../../../core/base'
 import type { GroupObservation, NodeObservation } from '../../../core/observation'
+import type { Recorded } from './crowd'
 import { pack, unpack, unseal } from './sealed'
 
 /** One record: when it was said, and how it differs from the one before; '' where it does not. */
@@ -105,7 +106,8 @@ export function decodeSegment(clusterId: string, nodeId: string, data: unknown):
 }
 
 /** True where more than figures changed: what no thinned recording may leave out. Unchanged parts of a replay are identical. */
-export function isTurn(before: NodeObservation, after: NodeObservation): boolean {
+export function isTurn(before: Recorded, after: Recorded): boolean {
+  if (before.crowd !== after.crowd) return true
   if (before.reachability !== after.reachability || before.alarms !== after.alarms || before.version !== after.version) return true
   if (before.groups.length !== after.groups.length || before.links.length !== after.links.length) return true
   const groups = after.groups.some((group, i) => {

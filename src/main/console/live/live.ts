@@ -1,8 +1,9 @@
 import { AGENT_LIMITS } from '../../../contract/agent'
 import { viewChanges, type ClusterView, type ViewChange } from '../../../contract/clusters'
+import type { WholeMoment } from '../../../contract/groups'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
 import {
-  applyChange, derive, eventsBetween, NOTHING_EARLIER, remember, withPlannedChange,
+  applyChange, derive, eventsBetween, NOTHING_EARLIER, remember, withPlannedChange, withShownGroups,
   type ClusterDerivation, type ClusterEvent, type Earlier, type Thresholds,
 } from '../../../core/observe'
 
@@ -51,22 +52,27 @@ const unheard = (clusterId: string, atMs: number): Entry => ({
   moment: { clusterId, atMs, expected: [], observations: [] }, told: null, pending: [], changed: false, earlier: NOTHING_EARLIER, view: null, timer: null,
 })
 
-function viewOf(entry: Entry, { nowMs, delayMs, thresholds }: Omit<LiveOptions, 'onSettled'>): ClusterView {
-  const limits = thresholds(entry.moment.clusterId)
-  // As far as the members were heard: what they say now may still wait to be read.
-  const moment = { ...entry.moment, atMs: nowMs() - delayMs() }
-  return { moment, derivation: derive(moment, nowMs(), limits, entry.earlier), thresholds: limits }
+/** As far as the members were heard: what they say now may still wait to be read. */
+const wholeOf = ({ moment, earlier }: Entry, { nowMs, delayMs, thresholds }: Omit<LiveOptions, 'onSettled'>): WholeMoment =>
+  ({ moment: { ...moment, atMs: nowMs() - delayMs() }, thresholds: thresholds(moment.clusterId), earlier })
+
+const lastJudged = (whole: WholeMoment): WholeMoment => ({ ...whole, moment: whole.earlier.census?.moment ?? whole.moment })
+
+function viewOf({ moment, thresholds, earlier }: WholeMoment, nowMs: number): ClusterView {
+  const derivation = derive(moment, nowMs, thresholds, earlier)
+  return { moment: withShownGroups(moment, derivation), derivation, thresholds }
 }
 
 /** Derives what follows from everything heard so far, and starts the next moment. */
 function settle(entry: Entry, options: Omit<LiveOptions, 'onSettled'>): Settled {
   if (entry.timer) clearTimeout(entry.timer)
   const { told, pending: observations, changed, earlier } = entry
-  const view = viewOf(entry, options)
-  const { moment, derivation, thresholds } = view
+  const whole = wholeOf(entry, options)
+  const { moment, thresholds } = whole
+  const view = viewOf(whole, options.nowMs())
   const events = observations.length > 0 ? eventsBetween(told, moment, thresholds, earlier) : []
   Object.assign(entry, { timer: null, pending: [], changed: false, isAnswered: observations.length > 0, earlier: remember(earlier, moment, thresholds), view, told: observations.length > 0 ? moment : told } satisfies Partial<Entry>)
-  return { moment, observations, events, changed, derivation }
+  return { moment, observations, events, changed, derivation: view.derivation }
 }
 
 function expectMembers(entry: Entry, zones: ReadonlyMap<string, string> | undefined, members = entry.members ?? []): void {
@@ -107,6 +113,7 @@ export function createLive(options: LiveOptions) {
     entries.set(clusterId, entry)
     return entry
   }
+  const wholeNow = (clusterId: string): WholeMoment => wholeOf(entries.get(clusterId) ?? unheard(clusterId, options.nowMs()), options)
   const tell = (entry: Entry): void => {
     const before = entry.view
     const settled = settle(entry, options)
@@ -135,7 +142,9 @@ export function createLive(options: LiveOptions) {
       soon(entry)
     },
     /** Derives the view from everything heard until now. Watchers get the same after `GATHER_MS` at most. */
-    view: (clusterId: string): ClusterView => viewOf(entries.get(clusterId) ?? unheard(clusterId, options.nowMs()), options),
+    view: (clusterId: string): ClusterView => viewOf(wholeNow(clusterId), options.nowMs()),
+    /** With all groups. Several groups are as they were told last, which costs nothing to ask for. */
+    whole: (clusterId: string): WholeMoment => lastJudged(wholeNow(clusterId)),
     /** As it was told last. */
     told: (clusterId: string): ClusterDerivation | null => entries.get(clusterId)?.view?.derivation ?? null,
     /** The user changes the cluster through Quorate, or just has. */
