@@ -12,6 +12,7 @@ import type { Watcher } from './watch'
 interface Options extends GivenTargetOptions {
   readonly json?: boolean
   readonly watch?: boolean
+  readonly group?: string
   readonly timeout: string
   readonly data: string
 }
@@ -23,6 +24,7 @@ export function observeCommand(fallback: string, environment: NodeJS.ProcessEnv,
     .argument('<target>', 'an address, or the name of a cluster that a running console knows')
     .option('--json', 'print JSON as described in docs/json.md')
     .option('--watch', 'go on, and print a line at each change (with --json: one document a line); ends with Ctrl-C')
+    .option('--group <name>', 'tell of one queue, shard or stream only, as if it were a cluster of its own')
     .option('--timeout <ms>', 'how long a member may take to answer', '1500')
   return withTargetOptions(command)
     .addOption(sshConfigOption()).addOption(acceptNewOption()).addOption(allowCommandsOption())
@@ -33,7 +35,7 @@ export function observeCommand(fallback: string, environment: NodeJS.ProcessEnv,
       if (!timeoutMs.ok) { finish(failed(timeoutMs.error)); return }
       const target = await readTarget(text, options, environment)
       if (!target.ok) { finish(failed(target.error)); return }
-      finish(await observe(target.value, { json: options.json === true, watcher: options.watch === true ? watcher() : null, timeoutMs: timeoutMs.value, dataDirectory: options.data, acceptNew, allowCommands }))
+      finish(await observe(target.value, { json: options.json === true, group: options.group ?? null, watcher: options.watch === true ? watcher() : null, timeoutMs: timeoutMs.value, dataDirectory: options.data, acceptNew, allowCommands }))
     })
     .addHelpText('after', `
 ${ADDRESSES_HELP}
@@ -44,5 +46,6 @@ Examples:
   $ QUORATE_PASSWORD=… quorate observe ${EXAMPLE_ADDRESS} --user monitor
   $ quorate observe ${EXAMPLE_ADDRESS} --via db1
   $ quorate observe "Local cluster" --watch
+  $ quorate observe events --group orders
 ${EXIT_CODES_HELP}`)
 }

@@ -1,8 +1,9 @@
 /** `quorate observe`: one round of observations, and what follows from them. */
 import { addressOf, type Target } from '../../contract/engines'
+import { viewIn } from '../../contract/groups'
 import { ok, present, type Failure, type Result } from '../../core/base'
 import type { ClusterMoment } from '../../core/observation'
-import { asOf, DEFAULT_THRESHOLDS, derive, NOTHING_EARLIER, remember, type ClusterState } from '../../core/observe'
+import { asOf, DEFAULT_THRESHOLDS, NOTHING_EARLIER, remember, type ClusterState } from '../../core/observe'
 import { type Engine, engineOf, loadTls, ObservedCluster, probe } from '../console/engines'
 import { engineLimits } from '../console/health'
 import { openNetwork, removeDeadTunnels, Tunnels } from '../ssh'
@@ -17,6 +18,8 @@ import { watch, type Look, type Observed, type Watcher } from './watch'
 
 export interface ObserveOptions {
   readonly json: boolean
+  /** Null: the whole cluster. */
+  readonly group: string | null
   /** Null: look once. */
   readonly watcher: Watcher | null
   readonly timeoutMs: number
@@ -31,21 +34,23 @@ export interface ObserveOptions {
 type Use = (look: Look) => Promise<Outcome>
 
 /** Where the members are reached through another host, that one is connected to first: if it is not reached, no member is. */
-async function observeAt(address: AddressTarget, { timeoutMs, acceptNew, allowCommands, dataDirectory }: ObserveOptions, use: Use): Promise<Outcome> {
+async function observeAt(address: AddressTarget, options: ObserveOptions, use: Use): Promise<Outcome> {
+  const { acceptNew, allowCommands, dataDirectory } = options
   const { target } = address
-  if (target.via === undefined) return observeMembers(address, timeoutMs, null, use)
+  if (target.via === undefined) return observeMembers(address, options, null, use)
   removeDeadTunnels()
   const network = openNetwork({ config: target.sshConfig ?? null, questions: questionsHere(allowCommands, dataDirectory), acceptNew })
   try {
     const tunnels = new Tunnels(network, target.via)
     const reached = await tunnels.reach()
-    return reached.ok ? await observeMembers(address, timeoutMs, tunnels, use) : failed(reached.error)
+    return reached.ok ? await observeMembers(address, options, tunnels, use) : failed(reached.error)
   } finally {
     network.close()
   }
 }
 
-async function observeMembers({ target, ifAsked }: AddressTarget, timeoutMs: number, tunnels: Tunnels | null, use: Use): Promise<Outcome> {
+async function observeMembers({ target, ifAsked }: AddressTarget, options: ObserveOptions, tunnels: Tunnels | null, use: Use): Promise<Outcome> {
+  const { timeoutMs, group } = options
   const engine = present(engineOf(target), 'an address was made for an engine of the list')
   const tls = await loadTls(target.tls, Date.now())
   if (!tls.ok) return failed(tls.error)
@@ -58,16 +63,20 @@ async function observeMembers({ target, ifAsked }: AddressTarget, timeoutMs: num
     if (ifAsked !== undefined) await cluster.discover()
     if (ifAsked !== undefined && cluster.moment().observations.some(({ reachability }) => reachability === 'auth-failed')) {
       cluster.close()
-      return await observeMembers({ kind: 'address', target: { ...target, auth: ifAsked } }, timeoutMs, tunnels, use)
+      return await observeMembers({ kind: 'address', target: { ...target, auth: ifAsked } }, options, tunnels, use)
     }
     return await use(async () => {
       await cluster.discover()
       const identity = { target: written, id: cluster.membership.engineClusterId ?? 'unknown', name: written, engine: cluster.engine }
       const moment = cluster.moment()
-      const derivation = derive(moment, Date.now(), thresholds, earlier)
-      const needsReason = earlier === NOTHING_EARLIER && !moment.observations.some((each) => each.reachability === 'ok')
+      const isSilent = !moment.observations.some((each) => each.reachability === 'ok')
+      const needsReason = earlier === NOTHING_EARLIER && isSilent
+      const asked = viewIn({ moment, thresholds, earlier }, group, Date.now())
+      // If nobody answers, nobody knows which groups there are.
+      const view = !asked.ok && isSilent ? viewIn({ moment, thresholds, earlier }, null, Date.now()) : asked
+      if (!view.ok) return view
       earlier = remember(earlier, moment, thresholds)
-      return ok({ cluster: identity, moment, derivation, failure: needsReason ? await whyNobody(engine, target, tunnels) : null })
+      return ok({ cluster: identity, moment: view.value.moment, derivation: view.value.derivation, failure: needsReason ? await whyNobody(engine, target, tunnels) : null })
     })
   } finally {
     cluster.close()
@@ -84,7 +93,7 @@ export const noConsole = (dataDirectory: string): Failure => ({
   hint: 'Open the window, run `quorate serve` or `quorate cluster up`, or name another data directory with --data DIR.',
 })
 
-async function observeNamed(name: string, dataDirectory: string, use: Use): Promise<Outcome> {
+async function observeNamed(name: string, { dataDirectory, group }: ObserveOptions, use: Use): Promise<Outcome> {
   const reached = await reachConsole(dataDirectory, { onlyLooks: true })
   if (reached === null) return failed(noConsole(dataDirectory))
   if (!reached.ok) return failed(reached.error)
@@ -101,7 +110,7 @@ async function observeNamed(name: string, dataDirectory: string, use: Use): Prom
     const state = found.isManaged ? await connection.call('sandbox.state', { clusterId: found.id }) : null
     if (state?.ok === false) return failed(state.error)
     return await use(async () => {
-      const view = await connection.call('clusters.view', { clusterId: found.id })
+      const view = await (group === null ? connection.call('clusters.view', { clusterId: found.id }) : connection.call('groups.view', { clusterId: found.id, atMs: null, groupId: group }))
       if (!view.ok) return view
       const { moment, derivation, thresholds } = view.value
       return ok({ cluster: { target: name, id: found.id, name: found.name, engine: found.engine }, moment, derivation: asOf(derivation, Date.now(), thresholds), failure: null })
@@ -131,5 +140,5 @@ function tell(observed: Result<Observed>, options: ObserveOptions): Outcome {
 
 export function observe(target: ObserveTarget, options: ObserveOptions): Promise<Outcome> {
   const use: Use = async (look) => (options.watcher === null ? tell(await look(), options) : watch(look, options.json, options.watcher))
-  return target.kind === 'address' ? observeAt(target, options, use) : observeNamed(target.name, options.dataDirectory, use)
+  return target.kind === 'address' ? observeAt(target, options, use) : observeNamed(target.name, options, use)
 }

@@ -30,7 +30,7 @@ function publicGroup(group: GroupObservation) {
     peers: peers.map(({ id, name, stage, position, lag, flow, stages, sync, isSubscriber }) => ({ id, ...(name === undefined ? {} : { name }), stage, position, lag, flow, ...(stages && { stages }), ...(sync && { sync }), ...(isSubscriber && { isSubscriber }) })),
     ...(group.slots && { slots: group.slots }),
     ...(refill === undefined ? {} : { refill }), ...(group.followsUnnamed && { followsUnnamed: true }),
-    ...(route && { route }), ...(purpose && { purpose }), ...(store && { store }), ...(kind && { kind }), ...(failover && { failover }), ...(waitsFor && { waitsFor }),
+    ...(route && { route }), ...(purpose && { purpose }), ...(store && { store }), ...(kind && { kind }), ...(group.needed !== undefined && { needed: group.needed }), ...(failover && { failover }), ...(waitsFor && { waitsFor }),
   }
 }
 
@@ -52,7 +52,7 @@ function publicIssue(issue: HealthIssue) {
   const { parameters } = sentence
   return {
     code, severity, nodeId: nodeId ?? null, peerId: peerId ?? null, nodeIds: nodeIds ?? (nodeId === undefined ? [] : [nodeId]), by, text: inWords(sentence),
-    cause: inWords({ key: cause, parameters }), advice: inWords({ key: advice, parameters }), measure: measure ?? null,
+    cause: inWords({ key: cause, parameters }), advice: inWords({ key: advice, parameters }), measure: measure ?? null, ...(issue.groups && { groups: issue.groups }),
   }
 }
 
@@ -77,8 +77,9 @@ function publicWords({ state, sentence, leader, fence, margin, disagreements, la
 }
 
 function publicSummary(derivation: ClusterDerivation) {
-  const groups = derivation.groups.map((group) => ({ id: group.groupId, ...publicWords(group) }))
-  return { ...publicWords(derivation), need: derivation.need, issues: derivation.issues.map(publicIssue), ...(groups.length === 0 ? {} : { groups }) }
+  const { groupId, totals = { total: derivation.groups.length } } = derivation
+  const groups = derivation.groups.map((group) => ({ id: group.groupId, kind: group.kind, ...publicWords(group), need: group.need }))
+  return { ...publicWords(derivation), need: derivation.need, issues: derivation.issues.map(publicIssue), ...(groups.length === 0 ? {} : { groupId, groupsTotal: totals.total, groups }) }
 }
 
 /** 64-bit numbers as decimal strings, unknown as {"unknown": why}. */

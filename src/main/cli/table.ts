@@ -1,6 +1,6 @@
 /** One round of observations for a person at a terminal. */
 import { isUnknown, type ClusterMoment, type Measured, type NodeObservation, type Position } from '../../core/observation'
-import { durationInWords, type ClusterDerivation, type ConfigurationDerivation, type PairLag, type StoreDerivation, type TopologyNode } from '../../core/observe'
+import { countInWords, durationInWords, type ClusterDerivation, type ConfigurationDerivation, type PairLag, type StoreDerivation, type TopologyNode } from '../../core/observe'
 import { inWords } from '../console/words'
 import { printable } from './outcome'
 import type { ClusterIdentity } from './public-json'
@@ -40,6 +40,26 @@ function rowOf(observation: NodeObservation, node: TopologyNode | undefined, nam
   return [name, source.endpoint, reachability, show(rttMs, (ms) => `${ms.toFixed(1)} ms`), role, ...ofLog.map((cell) => (hasLog ? cell : '-')), size(storage.usedBytes), show(version, String)]
 }
 
+/** The table tells of this many groups; `--json` and `--group` tell of more. */
+const GROUP_LINES_MAX = 10
+
+function groupLines({ groups, totals }: ClusterDerivation, nameOf: (id: string) => string): string[] {
+  if (totals === undefined) return []
+  const rows = groups.slice(0, GROUP_LINES_MAX).map(({ groupId, kind, state, leader, margin, ailment }) =>
+    [groupId, kind, state, 'value' in leader ? nameOf(leader.value ?? 'none') : UNKNOWN, margin.canLose === null ? UNKNOWN : String(Math.max(0, margin.canLose)), ailment === null ? '' : inWords(ailment)])
+  const more = totals.total - rows.length
+  return [columns([['GROUP', 'KIND', 'STATE', 'LEADER', 'CAN LOSE', 'WHAT IS WRONG'], ...rows]), ...(more > 0 ? [`… and ${countInWords(more)} more, none worse. --group NAME tells of one.`] : []), '']
+}
+
+/** A member of several groups has no single leader, epoch or position. */
+function memberTable(observations: readonly NodeObservation[], { totals, topology }: ClusterDerivation, nameOf: (id: string) => string): string {
+  if (totals?.members.some(({ groups }) => groups > 1) !== true) return columns([HEADINGS, ...observations.map((each) => rowOf(each, topology.nodes.find(({ id }) => id === each.nodeId), nameOf))])
+  return columns([['NODE', 'ENDPOINT', 'ANSWER', 'RTT', 'GROUPS', 'LEADS', 'NEEDED BY', 'STORAGE', 'VERSION'], ...observations.map(({ nodeId, name, source, reachability, rttMs, storage, version }) => {
+    const { groups = 0, leads = 0, neededBy = 0 } = totals.members.find((each) => each.nodeId === nodeId) ?? {}
+    return [name, source.endpoint, reachability, show(rttMs, (ms) => `${ms.toFixed(1)} ms`), ...[groups, leads, neededBy].map(countInWords), size(storage.usedBytes), show(version, String)]
+  })])
+}
+
 function configurationLines({ route, members, outside, group }: ConfigurationDerivation, nameOf: (id: string) => string): string[] {
   const [first, ...others] = members.map(nameOf)
   return [
@@ -70,22 +90,22 @@ function lagLines(derivation: ClusterDerivation, nameOf: (id: string) => string,
 }
 
 export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment, derivation: ClusterDerivation): string {
-  const names = new Map([...moment.expected,
+  const names = new Map([...moment.expected, ...(moment.outsiders ?? []),
     ...moment.observations.map((each) => ({ id: each.nodeId, name: each.name }))].map(({ id, name }) => [id, name]))
   const nameOf = (id: string): string => names.get(id) ?? id
-  const lines = [`${cluster.name} (${cluster.engine})`, inWords(derivation.sentence), '']
-  if (derivation.groups.length > 0) lines.push('Groups', ...derivation.groups.map(({ groupId, sentence }) => `  ${groupId}: ${inWords(sentence)}`), '')
+  const ofGroup = derivation.groupId === undefined ? '' : `, group ${derivation.groupId}`
+  const lines = [`${cluster.name} (${cluster.engine})${derivation.totals ? '' : ofGroup}`, inWords(derivation.sentence), '', ...groupLines(derivation, nameOf)]
   const byName = [...moment.observations].sort((a, b) => (a.name < b.name ? -1 : 1))
-  lines.push(columns([HEADINGS, ...byName.map((each) => rowOf(each, derivation.topology.nodes.find(({ id }) => id === each.nodeId), nameOf))]))
+  lines.push(memberTable(byName, derivation, nameOf))
   const silent = byName.filter((each) => each.reason !== undefined)
   if (silent.length > 0) lines.push('', ...silent.map((each) => `  ${each.name}: ${each.reason ?? ''}`))
   if (derivation.configuration) lines.push('', 'Who belongs', ...configurationLines(derivation.configuration, nameOf))
   if (derivation.store) lines.push('', 'Replication', ...storeLines(derivation.store, nameOf))
-  else if (derivation.lag.length > 0) lines.push('', 'Replication', ...lagLines(derivation, nameOf, new Set(moment.observations.flatMap((each) => (each.reachability === 'ok' ? [each.nodeId] : [])))))
+  else if (derivation.lag.length > 0) lines.push('', `Replication${ofGroup}`, ...lagLines(derivation, nameOf, new Set(moment.observations.flatMap((each) => (each.reachability === 'ok' ? [each.nodeId] : [])))))
   const alarms = moment.observations.flatMap((each) => each.alarms.map((alarm) => `  ${each.name}: ${alarm.code}: ${alarm.text}`))
   if (alarms.length > 0) lines.push('', 'Alarms', ...alarms)
   if (derivation.disagreements.length > 0) {
-    lines.push('', 'Disagreements')
+    lines.push('', `Disagreements${ofGroup}`)
     for (const { about, views } of derivation.disagreements) {
       lines.push(`  ${about}: ${views.map(({ value, nodeIds }) => `${nameOf(value)} (${nodeIds.map(nameOf).join(', ')})`).join(' · ')}`)
     }

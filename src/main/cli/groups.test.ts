@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest'
+import { viewIn } from '../../contract/groups'
+import { present } from '../../core/base'
+import { DEFAULT_THRESHOLDS, NOTHING_EARLIER } from '../../core/observe'
+import { expecting, momentOf } from '../../core/observe/cluster.fixture'
+import { BROKERS, brokers } from '../../core/observe/groups.fixture'
+import { observationJson } from './public-json'
+import { observationTable } from './table'
+
+const CLUSTER = { target: 'events', id: 'c1', name: 'events', engine: 'Broker 1' }
+const said = brokers(1_200).map((each) => ({ ...each, groups: each.groups.flatMap((word) => (each.nodeId === 'mq3' && word.groupId === 'q900' ? [] : [{ ...word, groupId: `shop/${word.groupId}` }])) }))
+
+function printed(group: string | null) {
+  const view = viewIn({ moment: momentOf(said, expecting(BROKERS)), thresholds: DEFAULT_THRESHOLDS, earlier: NOTHING_EARLIER }, group)
+  const { moment, derivation } = present(view.ok ? view.value : null, 'the group exists')
+  const { summary, nodes } = JSON.parse(observationJson(CLUSTER, moment, derivation)) as { summary: { state: string; groupsTotal: number; groups: { id: string }[] }; nodes: { groups: unknown[] }[] }
+  return { lines: observationTable(CLUSTER, moment, derivation).split('\n'), json: [summary.state, summary.groupsTotal, summary.groups.length, summary.groups[0]?.id, nodes.map(({ groups }) => groups.length)] }
+}
+
+test('of 1,200 queues the JSON holds the 100 worst, and the table ten', () => {
+  const { lines, json } = printed(null)
+  expect(json).toEqual(['at-risk', 1_200, 100, 'shop/q900', [100, 100, 99]])
+  expect(lines[4]).toMatch(/^shop\/q900 +queue +at-risk +mq1 +0 +mq3 does not follow\.$/)
+  expect(lines[14]).toBe('… and 1,190 more, none worse. --group NAME tells of one.')
+  expect(lines[17]).toMatch(/^mq1 +mq1:1 +ok +1\.0 ms +1,200 +400 +1 /)
+})
+
+test('one queue is picked by the end of its name', () => {
+  const { lines, json } = printed('q1100')
+  expect(json).toEqual(['quorate', 1, 1, 'shop/q1100', [1, 1, 1]])
+  expect(lines.slice(0, 2)).toEqual(['events (Broker 1), group shop/q1100', 'Writes go on. mq3 leads (term 3). 3 of 3 voters agree; can lose 1.'])
+})
