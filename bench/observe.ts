@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util'
 import { diff } from '../src/core/base'
 import { unknown, type ClusterMoment, type NodeObservation } from '../src/core/observation'
 import { applyChange, derive, eventsBetween, NOTHING_EARLIER, remember, type ClusterDerivation } from '../src/core/observe'
+import { manyQueues } from './observe/queues'
 
 const { values: options } = parseArgs({ options: { members: { type: 'string', default: '1000' }, rounds: { type: 'string', default: '20' } } })
 const members = Number(options.members)
@@ -56,4 +57,4 @@ for (let round = 1; round <= Number(options.rounds); round++) {
   shown = derivation
 }
 const median = (values: readonly number[]): number => Number((values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0).toFixed(1))
-console.log(JSON.stringify({ members, links: members * LINKS, medianMs: Object.fromEntries(Object.entries(tookMs).map(([step, values]) => [step, median(values)])) }, null, 2))
+console.log(JSON.stringify({ members, links: members * LINKS, medianMs: Object.fromEntries(Object.entries(tookMs).map(([step, values]) => [step, median(values)])), manyQueues: manyQueues() }, null, 2))
