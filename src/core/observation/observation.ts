@@ -90,6 +90,8 @@ export interface LogObservation {
   readonly persisted: Measured<Position>
   readonly committed: Measured<Position>
   readonly applied: Measured<Position>
+  /** If members renew their positions only now and then: what was committed before any of them last did. Lag is counted from here. Left out: `committed`. */
+  readonly committedEarlier?: Position
   /**
    * The protocol promises: every leader whose fence is above this value has all that is committed here, at any time of its reign. Left out where the
    * engine promises or tells no such thing, and by a leader that still gathers what earlier ones left.

@@ -61,7 +61,7 @@ function compared(voice: Voice, leader: Voice & { group: GroupObservation; obser
   const log = voice.group?.log
   const useApplied = log !== undefined && !isUnknown(log.applied)
   const reached = log === undefined ? none : useApplied ? log.applied : log.last
-  const distance = distanceBetween(leader.group.log.committed, reached)
+  const distance = distanceBetween(leader.group.log.committedEarlier ?? leader.group.log.committed, reached)
   const count = (unit: Position['unit']): Measured<bigint> =>
     isUnknown(distance) ? distance : distance.unit === unit ? distance.value : unknown('not-supported')
   return {

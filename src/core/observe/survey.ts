@@ -253,13 +253,18 @@ function unnamedLeaderOf({ fence }: GroupObservation, voters: readonly Voice[]):
   return best.group
 }
 
+/** A voter that tells no fence contradicts none: it counts with others that name the same leader. */
+const fenceOf = ({ fence, leaderId }: GroupObservation, voters: readonly Voice[]): Measured<Fence> =>
+  (isUnknown(fence) ? (voters.find(({ group }) => group?.leaderId === leaderId && !isUnknown(group.fence))?.group?.fence ?? fence) : fence)
+
 function reignOf(voters: readonly Voice[], byId: ReadonlyMap<string, Voice>, rule: QuorumRule): Reign | null {
   const groups = new Map<string, { leaderId: string; fence: Measured<Fence>; agreeing: Set<string> }>()
   for (const { id, group: own } of voters) {
     const group = own?.followsUnnamed === true ? unnamedLeaderOf(own, voters) : own
     if (group === null || isUnknown(group.leaderId) || group.leaderId === null) continue
-    const key = `${isUnknown(group.fence) ? '' : fenceText(group.fence)} ${group.leaderId}`
-    const known = groups.get(key) ?? { leaderId: group.leaderId, fence: group.fence, agreeing: new Set<string>() }
+    const fence = fenceOf(group, voters)
+    const key = `${isUnknown(fence) ? '' : fenceText(fence)} ${group.leaderId}`
+    const known = groups.get(key) ?? { leaderId: group.leaderId, fence, agreeing: new Set<string>() }
     known.agreeing.add(id)
     groups.set(key, known)
   }

@@ -34,3 +34,7 @@ test('a standby follows the member that lists it, and its lag is the difference 
   expect(seen(primary, standby('n2'), standby('n3')).issues).toMatchObject([{ code: 'standby-astray', nodeId: 'n3' }])
   expect(seen(silent('n1', 'refused'), standby('n2'), standby('n3')).state).toBe('no-quorum')
 })
+
+test('a voter that tells no term counts for the leader that it names', () => {
+  expect(seen(leader('n1', { term: 8 }), saying('n2', {}, { leaderId: 'n1', fence: NONE }), silent('n3'))).toMatchObject({ state: 'at-risk', fence: { value: { value: 8n } } })
+})
