@@ -21,10 +21,12 @@ export interface Answer {
   readonly members: readonly KnownMember[] | null
   /** Endpoints at which further members may answer. Each is tried, and shown only once a member of this cluster has answered there. */
   readonly hints?: readonly string[]
-  /** Resolves once the member may have heard of further members, in seconds at most. A first look waits for that, and asks again. */
+  /** Resolves once the member may have heard of further members, or a large page has come; in seconds at most. A first look waits for that, and asks again. */
   readonly moreToTell?: Promise<void>
   /** What runs there, if the name and version of the engine do not say enough, as in one of its modes. */
   readonly label?: string
+  /** `members` are only those that it could name so far. Nobody is dropped on that word. */
+  readonly namesSome?: true
   readonly said: Omit<NodeObservation, keyof About>
 }
 export type AskOutcome = { readonly ok: true; readonly answer: Answer } | { readonly ok: false; readonly trouble: Trouble }

@@ -20,6 +20,8 @@ export class Line {
   certificateEndsAtMs = Infinity
   /** Why the line itself ended a connection. A library may tell only that the connection broke. */
   cut: TroubleError | null = null
+  /** What the sockets may bring for one round of questions. */
+  answerBytesMax = ANSWER_BYTES_MAX
   readonly #open = new Set<{ close(): void }>()
   #bytes = 0
   #isClosed = false
@@ -59,7 +61,7 @@ export class Line {
     // Unlike `on`, this does not start the flow of data before the reader is there.
     socket.prependListener('data', (part: Buffer | string) => {
       this.#bytes += part.length
-      if (this.#bytes > ANSWER_BYTES_MAX) socket.destroy(this.cut = new TroubleError(tooLarge(this.endpoint, ANSWER_BYTES_MAX)))
+      if (this.#bytes > this.answerBytesMax) socket.destroy(this.cut = new TroubleError(tooLarge(this.endpoint, this.answerBytesMax)))
     })
     socket.once('secureConnect', () => { this.certificateEndsAtMs = chainEndOf(socket) })
     return socket.on('error', () => undefined).once('close', () => this.#open.delete(held))

@@ -3,6 +3,7 @@
  * member knows only its own member list; this remembers them, and lets a member go only on a majority's word, or on the user's if the
  * engine has no agreed list.
  */
+import { crc32, utf8Encode } from '../../../core/base'
 import type { ExpectedMember } from '../../../core/observation'
 import { MEMBERS_MAX, REMOVED_MAX } from './limits'
 
@@ -43,6 +44,10 @@ const ADDRESSES_MAX = 8
 /** A given endpoint that led to the members, without telling which of them answers there. */
 const ENTRANCE = '(entrance)'
 export const endpointId = (endpoint: string): string => endpoint.slice(-NODE_ID_CHARACTERS_MAX)
+
+/** The id of a member that its engine knows by a name, which may be too long for an id. */
+export const idOfName = (name: string): string =>
+  (name.length <= NODE_ID_CHARACTERS_MAX ? name : `${name.slice(0, NODE_ID_CHARACTERS_MAX - 9)}~${crc32(utf8Encode(name)).toString(16)}`)
 
 export const canonical = (endpoint: string): string => endpoint.toLowerCase().replace(/^(localhost|\[::1\]):/, '127.0.0.1:')
 const sameAddress = (a: string, b: string): boolean => canonical(a) === canonical(b)

@@ -87,7 +87,7 @@ export class ObservedCluster {
       await Promise.all(awaited)
       // Without an agreed list, a member's words for the others depend on who is known.
       const hasNews = awaited.length > 0 || (this.#options.engine.forgetsMembers === true && this.#membership !== before)
-      if (!hasNews && this.#dueHints().length === 0 && this.expected.every(({ id }) => this.#latest.has(id))) return
+      if (!hasNews && this.#dueHints().length === 0 && this.expected.every(({ id, endpoint }) => this.#latest.get(id)?.source.endpoint === endpoint)) return
     }
   }
 
@@ -143,7 +143,7 @@ export class ObservedCluster {
   async #askAt(target: Place, timeoutMs: number): Promise<AskOutcome> {
     if (target.endpoint === '') {
       return { ok: false, trouble: trouble('unreachable', 'unknown', 'dns', `${target.name} announces no address for clients.`,
-        'It may not have joined yet. If it has an address, give that beside the others.') }
+        'It may be down, or may not have joined yet. If it has an address, give that beside the others.') }
     }
     return this.#memberAt(target.endpoint).ask(timeoutMs, knownIn(this.#membership))
   }
@@ -168,7 +168,7 @@ export class ObservedCluster {
       return silentObservation(about, 'unknown', `${target.endpoint} answers as ${memberId}, which was removed from the cluster.`)
     }
     this.#named.set(memberId, told)
-    this.#keep(afterAnswer(this.#membership, { endpoint: target.endpoint, clusterId, memberId, members: told.members }, this.#options.engine.forgetsMembers))
+    this.#keep(afterAnswer(this.#membership, { endpoint: target.endpoint, clusterId, memberId, members: told.members }, told.namesSome ?? this.#options.engine.forgetsMembers))
     if (target.memberId !== null && target.memberId !== memberId) {
       return silentObservation(about, 'unknown',
         `${target.endpoint} answers as another member (${memberId}). Its advertised address may be wrong, or a proxy stands before it.`)

@@ -157,6 +157,8 @@ export async function examineTransport(expected: Expected, endpoint: string, { t
   if (!greeting.ok) return end(greeting.trouble)
   const silent = tls === null && greeting.value.kind === 'silent'
   const expectsTls = greeting.value.kind === 'expects-tls' || (silent && (await speaksTls(dialled, timeoutMs)))
+  // An engine that starts plain may have another kind of port, which does not.
+  if (expectsTls && expected.startsPlain === true && access.tls !== null) return { steps, trouble: null, greeting: { kind: 'expects-tls' } }
   if (expectsTls) return end(plainToTls(endpoint, expected), { kind: 'expects-tls' })
   if (tls !== null) steps.push(passed(endpoint, 'tls', 'The certificates are accepted on both sides.'))
   return { steps, trouble: null, greeting: greeting.value }

@@ -1,0 +1,22 @@
+import { afterEach, expect, test, vi } from 'vitest'
+import { Paced } from './paced'
+
+afterEach(() => void vi.useRealTimers())
+
+test('a page that is slow twice is read more rarely, unless it is hurried; an old one does not pass for fresh', async () => {
+  vi.useFakeTimers({ toFake: ['performance'] })
+  let count = 0
+  const page = new Paced(() => {
+    vi.advanceTimersByTime(1_000)
+    return (count += 1) === 5 ? Promise.reject(new Error('cut')) : Promise.resolve(count)
+  })
+  for (let round = 0; round < 4; round += 1) await page.refresh()
+  expect(page.latest?.value).toBe(2)
+  vi.advanceTimersByTime(9_000)
+  await page.refresh()
+  page.hurry()
+  await page.refresh()
+  page.hurry()
+  await page.refresh()
+  expect([page.within(2_000)?.value, page.within(1_999), page.failure?.message]).toEqual([4, null, 'cut'])
+})

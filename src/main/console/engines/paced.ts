@@ -1,0 +1,61 @@
+/** A page that may be large or slow. It is read in the background, so that no round of questions depends on it, and the more rarely the longer it takes. */
+
+/** A member spends at most a tenth of its time on the page. */
+const REST_FOR_EACH_MS = 9
+const REST_MS_MAX = 60_000
+
+export interface Taken<Value> {
+  readonly value: Value
+  /** When the reading began, by `performance.now()`. */
+  readonly askedAtMs: number
+}
+
+export class Paced<Value> {
+  /** The last reading that succeeded; null if none has. */
+  latest: Taken<Value> | null = null
+  /** Why the last reading failed; null if it did not. */
+  failure: Error | null = null
+  /** Settles when the reading that is under way ends; null if there is none. Never rejects. */
+  reading: Promise<void> | null = null
+  readonly #read: () => Promise<Value>
+  #dueAtMs = 0
+  #tookMs = Infinity
+  #isHurried = false
+
+  constructor(read: () => Promise<Value>) {
+    this.#read = read
+  }
+
+  /** No reading has ended yet. */
+  get isNew(): boolean {
+    return this.latest === null && this.failure === null
+  }
+
+  /** The last reading, unless it began longer ago than this. */
+  within(ageMsMax: number): Taken<Value> | null {
+    return this.latest !== null && performance.now() - this.latest.askedAtMs <= ageMsMax ? this.latest : null
+  }
+
+  /** Makes the next reading due at once. */
+  hurry(): void {
+    this.#isHurried = true
+  }
+
+  /** Begins a reading if one is due, and settles when that one ends. Never rejects. */
+  async refresh(): Promise<void> {
+    const askedAtMs = performance.now()
+    if (this.reading !== null || (askedAtMs < this.#dueAtMs && !this.#isHurried)) return
+    this.#isHurried = false
+    this.reading = this.#read().then(
+      (value) => { [this.latest, this.failure] = [{ value, askedAtMs }, null] },
+      (error: unknown) => { this.failure = error instanceof Error ? error : new Error(String(error)) },
+    ).finally(() => {
+      const tookMs = performance.now() - askedAtMs
+      // One slow reading tells of a stall. Two tell of a large page.
+      this.#dueAtMs = performance.now() + (this.#tookMs === Infinity ? 0 : Math.min(REST_MS_MAX, REST_FOR_EACH_MS * Math.min(tookMs, this.#tookMs)))
+      this.#tookMs = tookMs
+      this.reading = null
+    })
+    await this.reading
+  }
+}
