@@ -3,12 +3,14 @@ import type { EngineDescription, Target } from '../../../contract/engines'
 import type { Engine } from './engine'
 import { ETCD } from './etcd/description'
 import { POSTGRES } from './postgres/description'
+import { RABBITMQ } from './rabbitmq/description'
 import { REDIS } from './redis/description'
 
 export const ENGINES: readonly [Engine, ...Engine[]] = [
   { ...ETCD, driver: () => import('./etcd') },
   { ...POSTGRES, driver: () => import('./postgres') },
   { ...REDIS, driver: () => import('./redis') },
+  { ...RABBITMQ, driver: () => import('./rabbitmq') },
 ]
 
 export const KNOWN_ENGINES: readonly EngineDescription[] = ENGINES.map(({ id, name, tls, defaultPort, fields, options, defaultUser, rules }) =>

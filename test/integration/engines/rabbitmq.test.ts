@@ -1,0 +1,51 @@
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { knownOr, type GroupObservation } from '../../../src/core/observation'
+import { hasRabbitMq, NODES, RabbitMq } from './support/rabbitmq'
+import { watch, type Seen } from './support/watched'
+
+const [FIRST, SECOND, THIRD] = NODES
+const ordersAt = ({ moment }: Seen, node: string): GroupObservation | undefined => moment.observations.find(({ nodeId }) => nodeId === node)?.groups.find(({ groupId }) => groupId === 'orders')
+const silentIn = ({ moment }: Seen): string[] => moment.observations.flatMap(({ nodeId, reachability }) => (reachability === 'ok' ? [] : [nodeId]))
+
+/** In the words of `rabbitmq-queues quorum_status`. */
+function statusOf(seen: Seen, node: string) {
+  const group = ordersAt(seen, node)
+  const [term, last, committed] = [group?.fence, group?.log.last, group?.log.committed].map((each) => Number(knownOr<{ value: bigint } | undefined, undefined>(each, undefined)?.value))
+  return [node, group?.role, term, last, committed]
+}
+
+describe.skipIf(!hasRabbitMq())('RabbitMQ', () => {
+  test('one address shows every queue as each node has it; a node hangs and comes back; the leader is killed', async () => {
+    const cluster = await RabbitMq.start()
+    onTestFinished(() => cluster.close())
+    for (let count = 0; count < 20; count += 1) await cluster.api('POST', 'exchanges/%2F/amq.default/publish', { properties: {}, routing_key: 'orders', payload: 'x', payload_encoding: 'string' })
+    const { untilSeen, untilFiring, untilWell, firedSince } = await watch(cluster.target(SECOND))
+
+    const rows = JSON.parse(await cluster.tool('rabbitmq-queues', FIRST, 'quorum_status', 'orders', '--formatter', 'json')) as [string, unknown][][]
+    const own = rows.map((row) => new Map(row)).map((row) => ['Node Name', 'Raft State', 'Term', 'Log Index', 'Commit Index'].map((column) => row.get(column))).sort()
+    expect(own[0]?.[4]).toBeGreaterThan(20)
+    await untilSeen(`the values ${JSON.stringify(own)}`, (seen) => JSON.stringify(NODES.map((node) => statusOf(seen, node))) === JSON.stringify(own))
+    const well = await untilWell()
+    expect(well.derivation.groups.map(({ groupId }) => groupId).sort()).toEqual(['orders', 'shop/payments'])
+    expect(well.sentence).toMatch(/2 queues/)
+
+    const pausedAtMs = Date.now()
+    cluster.servers.pause(THIRD)
+    await untilFiring('node-failed')
+    const hung = await untilSeen('only the hung node is silent', (seen) => silentIn(seen).join() === THIRD && seen.derivation.state === 'at-risk')
+    expect(hung.sentence).toMatch(/2 of 2 queues cannot lose another member/)
+    cluster.servers.resume(THIRD)
+    await untilWell()
+    expect(await firedSince(pausedAtMs)).toEqual(['node-failed'])
+
+    const killedAtMs = Date.now()
+    await cluster.servers.kill(FIRST)
+    await untilFiring('node-failed')
+    const after = await untilSeen('a new leader in a later term', (seen) => seen.derivation.groups.every(({ state, leader, fence }) => (
+      state === 'at-risk' && 'value' in leader && leader.value !== FIRST && 'value' in fence && fence.value.value > 1n)))
+    expect(after.sentence).toMatch(/2 of 2 queues cannot lose another member/)
+    expect(silentIn(after)).toEqual([FIRST])
+    // On a busy machine the election itself lasts long enough for an alert.
+    expect((await firedSince(killedAtMs)).filter((code) => code !== 'no-leader')).toEqual(['node-failed'])
+  })
+})

@@ -1,0 +1,111 @@
+/** Three nodes of RabbitMQ with a port mapper of their own, and the quorum queues `orders` and `shop/payments`. The first node leads both. */
+import type { Target } from '../../../../src/contract/engines'
+import { freePorts } from '../../support/ports'
+import { until } from '../../support/until'
+import { installed, PATIENCE_MS, Servers } from './servers'
+
+/** The programs in /usr/sbin change the user. */
+const PROGRAMS = '/usr/lib/rabbitmq/bin'
+export const NODES = ['rb1@localhost', 'rb2@localhost', 'rb3@localhost'] as const
+export const MONITOR = { user: 'quorate', password: 'watch-4711' }
+const ADMIN = `Basic ${btoa('guest:guest')}`
+/** One scheduler that does not spin. */
+const FRUGAL = '+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none'
+
+export const hasRabbitMq = (): boolean => installed('rabbitmq-server', `${PROGRAMS}/rabbitmq-server`, 'epmd')
+
+export interface RabbitMqOptions {
+  /** Further lines of the configuration of the node with this index. */
+  readonly settings?: (index: number, servers: Servers) => readonly string[]
+}
+
+export class RabbitMq {
+  readonly servers = new Servers('rabbitmq')
+  readonly #ports: readonly number[]
+
+  private constructor(ports: readonly number[]) {
+    this.#ports = ports
+  }
+
+  static async start(options: RabbitMqOptions = {}): Promise<RabbitMq> {
+    const cluster = new RabbitMq(await freePorts(1 + 3 * NODES.length))
+    try {
+      await cluster.#boot(options)
+      return cluster
+    } catch (error) {
+      const log = cluster.servers.logOf(NODES[0]).slice(-2_000)
+      await cluster.close()
+      throw new Error(`RabbitMQ did not start.\n${log}`, { cause: error })
+    }
+  }
+
+  endpointOf(node: string): string {
+    return `127.0.0.1:${this.#portOf(node, 0)}`
+  }
+
+  target(node: string = NODES[0]): Target {
+    return { engine: 'rabbitmq', endpoints: [this.endpointOf(node)], tls: null, auth: MONITOR }
+  }
+
+  /** Calls the management API as the administrator. */
+  async api(method: string, path: string, body?: object, node: string = NODES[0]): Promise<unknown> {
+    const answer = await fetch(`http://${this.endpointOf(node)}/api/${path}`, { method, headers: { authorization: ADMIN, 'content-type': 'application/json' }, ...(body && { body: JSON.stringify(body) }) })
+    const text = await answer.text()
+    if (!answer.ok) throw new Error(`${method} ${path}: ${answer.status} ${text}`)
+    return text === '' ? null : JSON.parse(text)
+  }
+
+  declare(vhost: string, name: string): Promise<unknown> {
+    return this.api('PUT', `queues/${encodeURIComponent(vhost)}/${encodeURIComponent(name)}`, { durable: true, arguments: { 'x-queue-type': 'quorum' } })
+  }
+
+  /** Runs one of RabbitMQ's own tools. */
+  tool(program: string, node: string, ...argv: readonly string[]): Promise<string> {
+    return this.servers.run([`${PROGRAMS}/${program}`, '-q', '-n', node, ...argv], { ...this.#environment, RABBITMQ_CTL_ERL_ARGS: FRUGAL })
+  }
+
+  breakOne(): Promise<void> {
+    return this.servers.kill(NODES[2])
+  }
+
+  close(): Promise<void> {
+    return this.servers.close()
+  }
+
+  get #environment(): NodeJS.ProcessEnv {
+    return { ERL_EPMD_PORT: String(this.#ports.at(-1)), ERL_EPMD_ADDRESS: '127.0.0.1', RABBITMQ_CONF_ENV_FILE: '/dev/null' }
+  }
+
+  /** Management, Prometheus, distribution. */
+  #portOf(node: string, kind: 0 | 1 | 2): number {
+    return this.#ports[3 * NODES.findIndex((each) => each === node) + kind] ?? 0
+  }
+
+  async #boot({ settings }: RabbitMqOptions): Promise<void> {
+    const { servers } = this
+    servers.file('.erlang.cookie', 'only-for-this-test')
+    servers.start('epmd', ['epmd', '-address', '127.0.0.1', '-port', String(this.#ports.at(-1))])
+    const plugins = servers.file('plugins', '[rabbitmq_management,rabbitmq_prometheus].')
+    const start = async (node: string): Promise<void> => {
+      const configuration = servers.file(`${node}.conf`, [
+        'listeners.tcp = none', 'management.tcp.ip = 127.0.0.1', `management.tcp.port = ${this.#portOf(node, 0)}`, 'prometheus.tcp.ip = 127.0.0.1', `prometheus.tcp.port = ${this.#portOf(node, 1)}`,
+        'distribution.listener.interface = 127.0.0.1', 'cluster_partition_handling = pause_minority', 'log.console = true',
+        'cluster_formation.peer_discovery_backend = classic_config', `cluster_formation.classic_config.nodes.1 = ${NODES[0]}`, `cluster_formation.classic_config.nodes.2 = ${node}`,
+        ...(settings?.(NODES.findIndex((each) => each === node), servers) ?? []), '',
+      ].join('\n'))
+      servers.start(node, [`${PROGRAMS}/rabbitmq-server`], {
+        ...this.#environment, RABBITMQ_NODENAME: node, RABBITMQ_DIST_PORT: String(this.#portOf(node, 2)), RABBITMQ_CONFIG_FILE: configuration, RABBITMQ_ENABLED_PLUGINS_FILE: plugins,
+        RABBITMQ_MNESIA_BASE: servers.folder('data'), RABBITMQ_LOG_BASE: servers.folder('logs'), RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: FRUGAL,
+      })
+      await until(`${node} to start`, PATIENCE_MS, () => servers.logOf(node).includes('Server startup complete'))
+    }
+    await start(NODES[0])
+    await Promise.all(NODES.slice(1).map(start))
+    // The rights of the README.
+    await this.api('PUT', `users/${MONITOR.user}`, { password: MONITOR.password, tags: 'monitoring' })
+    await this.api('PUT', 'vhosts/shop')
+    for (const vhost of ['%2F', 'shop']) await this.api('PUT', `permissions/${vhost}/${MONITOR.user}`, { configure: '^$', write: '^$', read: '^$' })
+    await this.declare('/', 'orders')
+    await this.declare('shop', 'payments')
+  }
+}
