@@ -89,6 +89,12 @@ function lagLines(derivation: ClusterDerivation, nameOf: (id: string) => string,
   })
 }
 
+/** Who holds the lock of a primary, by the word of each member that reads it. */
+function lockLines(observations: readonly NodeObservation[]): string[] {
+  const holders = new Set(observations.flatMap(({ extras }) => extras['lockHolder'] ?? []))
+  return [...holders].map((holder) => `  ${String(holder)} holds it (as told by ${observations.flatMap(({ name, extras }) => (extras['lockHolder'] === holder ? [name] : [])).join(', ')})`)
+}
+
 export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment, derivation: ClusterDerivation): string {
   const names = new Map([...moment.expected, ...(moment.outsiders ?? []),
     ...moment.observations.map((each) => ({ id: each.nodeId, name: each.name }))].map(({ id, name }) => [id, name]))
@@ -99,6 +105,8 @@ export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment
   lines.push(memberTable(byName, derivation, nameOf))
   const silent = byName.filter((each) => each.reason !== undefined)
   if (silent.length > 0) lines.push('', ...silent.map((each) => `  ${each.name}: ${each.reason ?? ''}`))
+  const lock = lockLines(byName)
+  if (lock.length > 0) lines.push('', 'Lock', ...lock)
   if (derivation.configuration) lines.push('', 'Who belongs', ...configurationLines(derivation.configuration, nameOf))
   if (derivation.store) lines.push('', 'Replication', ...storeLines(derivation.store, nameOf))
   else if (derivation.lag.length > 0) lines.push('', `Replication${ofGroup}`, ...lagLines(derivation, nameOf, new Set(moment.observations.flatMap((each) => (each.reachability === 'ok' ? [each.nodeId] : [])))))

@@ -5,12 +5,16 @@ import { ETCD } from './etcd/description'
 import { POSTGRES } from './postgres/description'
 import { RABBITMQ } from './rabbitmq/description'
 import { REDIS } from './redis/description'
+import { PATRONI } from './patroni/description'
+import { ZOOKEEPER } from './zookeeper/description'
 
 export const ENGINES: readonly [Engine, ...Engine[]] = [
   { ...ETCD, driver: () => import('./etcd') },
   { ...POSTGRES, driver: () => import('./postgres') },
   { ...REDIS, driver: () => import('./redis') },
   { ...RABBITMQ, driver: () => import('./rabbitmq') },
+  { ...PATRONI, driver: () => import('./patroni') },
+  { ...ZOOKEEPER, driver: () => import('./zookeeper') },
 ]
 
 export const KNOWN_ENGINES: readonly EngineDescription[] = ENGINES.map(({ id, name, tls, defaultPort, fields, options, defaultUser, rules }) =>

@@ -1,0 +1,101 @@
+/** Asks one server: four-letter words, and a session where `conf` is not allowed. */
+import { text } from 'node:stream/consumers'
+import { orAfter } from '../../time/or-after'
+import type { Answer } from '../engine'
+import type { Line } from '../line'
+import type { KnownMember } from '../membership'
+import { timed } from '../said'
+import { driverOf, type Session } from '../session'
+import { noRights, tooOld, TroubleError } from '../trouble'
+import { Client } from './client'
+import { ZOOKEEPER } from './description'
+import { answerOf, COUNTERS, notServing, type Told } from './observation'
+import { configurationOf, isNotServing, isRefused, monitorOf, statusOf, type Configuration, type Status } from './words'
+
+/** `mntr` has 500 lines. */
+const MONITOR_INTERVAL_MS = 2_000
+const REFUSED_RETRY_MS = 60_000
+/** A new session needs the leader. A server that has told its configuration before does not seem to hang because its leader does. */
+const SESSION_PATIENCE_MS = 500
+const TOO_OLD = /^([0-2]\.|3\.[0-4]\.)/
+
+class ServerSession implements Session {
+  readonly #line: Line
+  readonly #refusedAtMs = new Map<string, number>()
+  #monitored: Pick<Told, 'figures' | 'rates'> & { readonly atMs: number } = { figures: new Map(), rates: new Map(), atMs: -Infinity }
+  #client: Client | null = null
+  #reading: Promise<Configuration> | null = null
+  #lastRead: Configuration | null = null
+
+  constructor(line: Line) {
+    this.#line = line
+  }
+
+  async read(known: readonly KnownMember[]): Promise<Answer> {
+    const { endpoint, access } = this.#line
+    const { value: srvr, rttMs } = await timed(() => this.#say('srvr'))
+    const asked = { endpoint, isSecure: access.tls !== null, known, rttMs }
+    if (isNotServing(srvr)) return notServing(asked)
+    if (isRefused(srvr)) throw new TroubleError(noRights(endpoint, 'the word srvr', '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg'))
+    const status = statusOf(srvr)
+    if (TOO_OLD.test(status.version)) throw new TroubleError(tooOld(endpoint, ZOOKEEPER, status.version, '3.5'))
+    const [configuration] = await Promise.all([status.mode === 'standalone' ? null : this.#configuration(), this.#monitor(status)])
+    if (configuration === 'not-serving') return notServing(asked)
+    const { figures, rates } = this.#monitored
+    return answerOf(asked, {
+      status, configuration, figures: new Map([...figures, ...status.figures]), rates, refusedWords: [...this.#refusedAtMs.keys()].sort(), certificateEndsAtMs: this.#line.certificateEndsAtMs,
+    })
+  }
+
+  close(): void {
+    this.#client?.close()
+    this.#client = null
+  }
+
+  /** The server closes the connection after its answer. */
+  #say(word: string): Promise<string> {
+    const socket = this.#line.socket()
+    socket.write(word)
+    return text(socket)
+  }
+
+  /** Returns nothing for a word that is not in the whitelist. */
+  async #sayIfAllowed(word: 'conf' | 'mntr'): Promise<string> {
+    if (performance.now() - (this.#refusedAtMs.get(word) ?? -Infinity) < REFUSED_RETRY_MS) return ''
+    const answer = await this.#say(word)
+    if (isRefused(answer)) this.#refusedAtMs.set(word, performance.now())
+    else this.#refusedAtMs.delete(word)
+    return isRefused(answer) ? '' : answer
+  }
+
+  async #monitor(status: Status): Promise<void> {
+    const [before, atMs] = [this.#monitored, performance.now()]
+    if (atMs - before.atMs < MONITOR_INTERVAL_MS) return
+    const figures = new Map([...monitorOf(await this.#sayIfAllowed('mntr')), ...status.figures])
+    const rates = COUNTERS.map((name) => [name, Math.round(((figures.get(name) ?? NaN) - (before.figures.get(name) ?? NaN)) * 1_000 / (atMs - before.atMs))] as const)
+    // Counters begin again after each election.
+    this.#monitored = { figures, rates: new Map(rates.filter(([, rate]) => rate >= 0)), atMs }
+  }
+
+  async #configuration(): Promise<Configuration | 'not-serving'> {
+    const conf = await this.#sayIfAllowed('conf')
+    if (isNotServing(conf)) return 'not-serving'
+    const told = configurationOf(conf)
+    if (told !== null) return told
+    const last = this.#lastRead
+    this.#reading ??= this.#readZnode().finally(() => { this.#reading = null })
+    return last === null ? this.#reading : orAfter(this.#reading.catch(() => last), SESSION_PATIENCE_MS, last)
+  }
+
+  async #readZnode(): Promise<Configuration> {
+    try {
+      this.#client ??= new Client(this.#line.endpoint, this.#line.socket())
+      return (this.#lastRead = await this.#client.configuration())
+    } catch (error) {
+      this.close()
+      throw error
+    }
+  }
+}
+
+export const { connect, examine } = driverOf(ZOOKEEPER, (line) => new ServerSession(line))

@@ -1,0 +1,107 @@
+/** From one server's own answers to the record that every view is made of. Pure. */
+import type { GroupObservation, Position, Reading, Role, Vitals } from '../../../../core/observation'
+import type { Answer } from '../engine'
+import { endpointAt, memberAt, type KnownMember } from '../membership'
+import { logWith, NOT_REPORTED, saidWith } from '../said'
+import { splitEndpoint } from '../transport'
+import type { Configuration, Server, Status } from './words'
+
+export interface Asked {
+  readonly endpoint: string
+  readonly isSecure: boolean
+  readonly known: readonly KnownMember[]
+  readonly rttMs: number
+}
+
+export interface Told {
+  readonly status: Status
+  /** Null for a standalone server. */
+  readonly configuration: Configuration | null
+  /** The figures of `srvr` and `mntr`; counters among them also as `rates`, for each second. */
+  readonly figures: ReadonlyMap<string, number>
+  readonly rates: ReadonlyMap<string, number>
+  readonly refusedWords: readonly string[]
+  /** Infinity without TLS. */
+  readonly certificateEndsAtMs: number
+}
+
+/** ZooKeeper has no id of a cluster. */
+const CLUSTER_ID = 'ensemble'
+const GROUP_ID = 'zab'
+const STANDALONE_ID = 'standalone'
+const ROLES: Readonly<Record<Status['mode'], Role>> = { leader: 'leader', standalone: 'leader', follower: 'follower', observer: 'observer', 'read-only': 'candidate' }
+const RULE_OF_FIGURE = {
+  'Node count': 'znodes', Connections: 'connections', Latency: 'latency', Outstanding: 'backlog',
+  approximate_data_size: 'data-size', watch_count: 'watches', open_file_descriptor_count: 'open-files', digest_mismatches_count: 'digest-mismatch',
+}
+const RULE_OF_RATE = { sum_fsynctime: 'fsync-time', sum_snapshottime: 'snapshot-time' }
+export const COUNTERS = ['Received', ...Object.keys(RULE_OF_RATE)]
+
+const nameOf = (id: string): string => `server.${id}`
+
+/** A server that has no quorum tells nothing else, not even its id. It is the member at its endpoint, or the only one whose endpoint is not known. */
+export function notServing({ endpoint, known, rttMs }: Asked): Answer {
+  const unplaced = known.filter(({ addresses }) => addresses.length === 0)
+  const member = memberAt(known, endpoint) ?? (unplaced.length === 1 ? unplaced[0] : undefined)
+  const group: GroupObservation = { groupId: GROUP_ID, role: member?.voter === false ? 'observer' : 'candidate', fence: NOT_REPORTED, leaderId: null, members: NOT_REPORTED, log: logWith({}), peers: [] }
+  const readings: Reading[] = known.length === 0 ? [{ rule: 'zookeeper.members-unknown', about: null }] : []
+  return { clusterId: null, memberId: member?.id ?? null, members: null, said: saidWith({ rttMs, version: NOT_REPORTED, groups: [group], readings, extras: { serving: false } }) }
+}
+
+function groupOf({ status: { mode, epoch, counter }, configuration }: Told, memberId: string): GroupObservation {
+  // Counters of two epochs do not compare, so each epoch is a lineage.
+  const position: Position = { unit: 'entries', lineage: `epoch ${epoch}`, value: counter }
+  const follows = mode === 'follower' || mode === 'observer'
+  return {
+    groupId: GROUP_ID, role: ROLES[mode], fence: { kind: 'zab-epoch', value: epoch },
+    ...(follows ? { leaderId: NOT_REPORTED, followsUnnamed: true } : { leaderId: mode === 'read-only' ? null : memberId }),
+    members: configuration?.ensemble.servers.map(({ id, host, quorumPort, voter, endpoint }) => ({ id, name: nameOf(id), voter, address: endpoint ?? endpointAt(host, quorumPort) })) ?? NOT_REPORTED,
+    log: logWith({ committed: position, applied: position }), peers: [],
+  }
+}
+
+function whereOthersAre({ endpoint, isSecure, known }: Asked, { serverId, ensemble: { servers } }: Configuration): Pick<Answer, 'members' | 'hints'> {
+  const { port } = splitEndpoint(endpoint)
+  // The configuration tells the plain ports. They take TLS too only if this server's does.
+  const arePortsOurs = !isSecure || servers.some((each) => each.id === serverId && each.endpoint !== null && splitEndpoint(each.endpoint).port === port)
+  const addressesOf = (server: Server): string[] => (arePortsOurs && server.endpoint !== null ? [server.endpoint] : [])
+  const isPlaced = (server: Server): boolean => server.id === serverId || addressesOf(server).length > 0 || known.some(({ id, addresses }) => id === server.id && addresses.length > 0)
+  return {
+    members: servers.map((server) => ({ id: server.id, name: nameOf(server.id), voter: server.voter, addresses: addressesOf(server) })),
+    hints: servers.filter((server) => !isPlaced(server)).map((server) => endpointAt(server.endpoint === null ? server.host : splitEndpoint(server.endpoint).host, port)),
+  }
+}
+
+function readingsOf({ figures, rates, refusedWords, configuration }: Told): Reading[] {
+  const measured = (values: Told['figures'], rules: Readonly<Record<string, string>>): Reading[] => Object.entries(rules).flatMap(([name, rule]) => {
+    const value = values.get(name) ?? 0
+    return value > 0 ? [{ rule: `zookeeper.${rule}`, value }] : []
+  })
+  return [
+    ...measured(figures, RULE_OF_FIGURE), ...measured(rates, RULE_OF_RATE),
+    ...(refusedWords.length > 0 ? [{ rule: 'zookeeper.words-refused', about: null, detail: refusedWords.join(', ') } as const] : []),
+    ...(configuration?.ensemble.isWeighted === true ? [{ rule: 'zookeeper.weighted', about: null } as const] : []),
+  ]
+}
+
+const vitalsOf = ({ figures, rates, certificateEndsAtMs }: Told): Vitals => ({
+  'requests-per-second': rates.get('Received') ?? NOT_REPORTED, 'open-files': figures.get('open_file_descriptor_count') ?? NOT_REPORTED,
+  ...(Number.isFinite(certificateEndsAtMs) && { 'certificate-ends-at': certificateEndsAtMs }),
+})
+
+export function answerOf(asked: Asked, told: Told): Answer {
+  const { status, configuration, figures } = told
+  const memberId = configuration?.serverId ?? STANDALONE_ID
+  const [dataBytes, followers] = [figures.get('approximate_data_size'), figures.get('synced_followers')]
+  const said = saidWith({
+    rttMs: asked.rttMs, version: status.version, groups: [groupOf(told, memberId)], readings: readingsOf(told), vitals: vitalsOf(told),
+    storage: { usedBytes: dataBytes === undefined ? NOT_REPORTED : BigInt(Math.round(dataBytes)), inUseBytes: NOT_REPORTED, quotaBytes: NOT_REPORTED },
+    extras: {
+      serving: status.mode !== 'read-only', ...(configuration && { configurationVersion: configuration.ensemble.version }),
+      ...(status.mode === 'leader' && followers !== undefined && { syncedFollowers: followers }),
+    },
+  })
+  // A server that was started without its ensemble is a cluster of its own.
+  if (configuration === null) return { clusterId: `standalone at ${asked.endpoint}`, memberId, members: [{ id: memberId, name: memberId, voter: true, addresses: [asked.endpoint] }], said }
+  return { clusterId: CLUSTER_ID, memberId, ...whereOthersAre(asked, configuration), said }
+}

@@ -1,0 +1,85 @@
+/** Reads the answers to four-letter words. Pure. An answer ends with its connection, so each reader checks that the last line has come. */
+import { endpointAt } from '../membership'
+import { MEMBERS_MAX } from '../limits'
+
+const MODES = ['leader', 'follower', 'observer', 'standalone', 'read-only'] as const
+
+/** What `srvr` tells. */
+export interface Status {
+  readonly version: string
+  readonly mode: (typeof MODES)[number]
+  /** The upper half of the last zxid that the server has applied. */
+  readonly epoch: bigint
+  /** Its lower half, which begins at 0 in each epoch. */
+  readonly counter: bigint
+  /** By the names of their lines, such as `Received`. */
+  readonly figures: ReadonlyMap<string, number>
+}
+
+export interface Server {
+  readonly id: string
+  /** The host and port at which the other servers reach it. */
+  readonly host: string
+  readonly quorumPort: string
+  readonly voter: boolean
+  /** Its endpoint for clients; null if the configuration does not tell it. */
+  readonly endpoint: string | null
+}
+
+export interface Ensemble {
+  readonly servers: readonly Server[]
+  /** The zxid of the configuration in hexadecimal. */
+  readonly version: string
+  /** Quorums are made of groups and weights. */
+  readonly isWeighted: boolean
+}
+
+export interface Configuration {
+  readonly serverId: string
+  readonly ensemble: Ensemble
+}
+
+export const isRefused = (answer: string): boolean => /^\w{4} is not executed because it is not in the whitelist/.test(answer)
+export const isNotServing = (answer: string): boolean => answer.startsWith('This ZooKeeper instance is not currently serving requests')
+
+const figuresIn = (answer: string, line: RegExp): ReadonlyMap<string, number> => new Map(Array.from(answer.matchAll(line), ([, name = '', value]) => [name, Number(value)]))
+
+export function statusOf(answer: string): Status {
+  // Debian leaves `${mvngit.commit.id}` behind the numbers.
+  const version = /^Zookeeper version: (\d{1,3}\.\d{1,3}\.\d{1,4})/.exec(answer)?.[1]
+  if (version === undefined) throw new Error(answer === '' ? 'it is empty, as when this address has more than maxClientCnxns connections' : 'it names no version of ZooKeeper')
+  const zxid = /^Zxid: (0x[0-9a-f]{1,16})\r?\n/m.exec(answer)?.[1]
+  const mode = MODES.find((each) => each === /^Mode: (\S+)\r?\n/m.exec(answer)?.[1])
+  if (zxid === undefined || mode === undefined || !/^Node count: \d+\r?\n/m.test(answer)) throw new Error('it lacks the zxid, the mode or the count of znodes')
+  const figures = figuresIn(answer.replace(/^Latency min\/avg\/max: [^/]*\/([^/]*)\/.*/m, 'Latency: $1'), /^([A-Za-z ]{1,20}): (\d{1,19}(?:\.\d{1,9})?)\r?\n/gm)
+  return { version, mode, epoch: BigInt(zxid) >> 32n, counter: BigInt.asUintN(32, BigInt(zxid)), figures }
+}
+
+/** The numbers of `mntr`, by their names without `zk_`. */
+export const monitorOf = (answer: string): ReadonlyMap<string, number> => figuresIn(answer, /^zk_(\w{1,80})\t(\d{1,19}(?:\.\d{1,9})?)\r?\n/gm)
+
+const HOST = String.raw`\[[0-9a-fA-F:.%]{2,64}\]|[\w.-]{1,253}`
+/** `server.1=host:2888:3888[|other:2888:3888]:participant[;[host:]2181]` */
+const SERVER = new RegExp(String.raw`^server\.(\d{1,19})=(${HOST}):(\d{1,5})[^;]*:(participant|observer)(?:;(?:(${HOST}):)?(\d{1,5}))?`)
+const ANY_ADDRESS = /^(0\.0\.0\.0|\[[0:]+\])$/
+
+function serverOf(line: string): Server {
+  const [, id, host = '', quorumPort = '', type, clientHost = host, clientPort] = SERVER.exec(line) ?? []
+  if (id === undefined) throw new Error('a line of its configuration names no server')
+  return { id, host, quorumPort, voter: type === 'participant', endpoint: clientPort === undefined ? null : endpointAt(ANY_ADDRESS.test(clientHost) ? host : clientHost, clientPort) }
+}
+
+/** Reads the znode /zookeeper/config, or the same lines at the end of `conf`. */
+export function ensembleOf(text: string): Ensemble {
+  const lines = text.split(/\r?\n/).filter((line) => line.startsWith('server.'))
+  const version = /^version=([0-9a-f]{1,16})\r?$/m.exec(text)?.[1]
+  if (version === undefined || lines.length === 0) throw new Error('its configuration is not whole')
+  if (lines.length > MEMBERS_MAX) throw new Error(`it names more than ${MEMBERS_MAX} servers`)
+  return { servers: lines.map(serverOf).sort((one, other) => Number(BigInt(one.id) - BigInt(other.id))), version, isWeighted: /^group\.\d+=/m.test(text) }
+}
+
+/** Null if `conf` does not name the members: it is refused, or the server has no quorum. */
+export function configurationOf(answer: string): Configuration | null {
+  const serverId = /^serverId=(\d{1,19})\r?\n/m.exec(answer)?.[1]
+  return serverId === undefined || !/^membership:/m.test(answer) ? null : { serverId, ensemble: ensembleOf(answer) }
+}

@@ -1,0 +1,44 @@
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { positionLabel } from '../../../src/core/observation'
+import { runHere } from '../support/command-here'
+import { PatroniCluster, patroniInstalled } from './support/patroni'
+import { watch } from './support/watched'
+
+describe.skipIf(!patroniInstalled())('Patroni', () => {
+  test('one address shows three members as patronictl and psql do; a standby hangs, and the primary is killed', async () => {
+    const cluster = await PatroniCluster.start()
+    onTestFinished(() => cluster.close())
+    const watched = await watch(cluster.target())
+    const leader = await cluster.leader()
+    await watched.untilSaid(new RegExp(`^Writes go on\\. ${leader} leads.* \\(timeline \\d+\\)\\. 2 standbys follow; can lose 2\\.$`))
+
+    const [rows, printed] = await Promise.all([cluster.list(), runHere('observe', `patroni://${cluster.endpointOf('p2')}`, '--timeout', '30000')])
+    expect(printed).toMatchObject({ code: 0, stdout: expect.stringContaining(`${leader} holds it (as told by p1, p2, p3)`) as string })
+    const { moment } = await watched.untilSeen('all at the LSN that psql tells', async ({ moment: { observations } }) => {
+      const lsn = await cluster.sql(leader, 'select pg_current_wal_lsn()')
+      return observations.every(({ groups: [group], extras }) => group !== undefined && 'value' in group.log.applied && positionLabel(group.log.applied) === lsn && extras['lockHolder'] === leader)
+    })
+    expect(moment.observations.toSorted((one, other) => one.name.localeCompare(other.name)).map(({ name, groups: [group] }) => [name, group?.role, group?.fence])).toEqual(
+      rows.map(({ Member, Role, TL }) => [Member, Role === 'Leader' ? 'primary' : 'standby', { kind: 'pg-timeline', value: BigInt(TL) }]))
+    await watched.untilWell()
+
+    const [standby = ''] = await cluster.standbys()
+    const stoppedAtMs = Date.now()
+    cluster.servers.pause(standby)
+    await watched.untilSaid(new RegExp(`^Writes go on\\..* ${standby} is silent.*; can lose 1 more\\.$`))
+    await watched.untilFiring('node-failed')
+    cluster.servers.resume(standby)
+    await watched.untilWell()
+    expect(await watched.firedSince(stoppedAtMs)).toEqual(['node-failed'])
+
+    await cluster.servers.kill(leader)
+    await watched.untilSaid(new RegExp(`^Writes have stopped.*\\. No member is primary, and no standby has taken over yet\\. ${leader} refuses connections`))
+    await watched.untilFiring('no-leader')
+    const after = await watched.untilSaid(new RegExp(`^Writes go on\\. (?!${leader}).* ${leader} refuses connections.*; can lose 1 more\\.$`))
+    expect(after.sentence).toContain(`${await cluster.leader()} leads`)
+    expect([cluster.stored(`members/${leader}`), after.moment.expected.length]).toEqual(['', 3])
+    cluster.servers.restart(leader)
+    await watched.untilWell()
+    expect(await watched.firedSince(stoppedAtMs)).toEqual(['no-leader', 'node-failed'])
+  })
+})

@@ -1,0 +1,136 @@
+/** Three real members of Patroni on loopback, each with its PostgreSQL, and one etcd as their store. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import type { Target } from '../../../../src/contract/engines'
+import { present } from '../../../../src/core/base'
+import { EtcdTestCluster, type EtcdFiles } from '../../support/etcd-cluster'
+import { freePorts } from '../../support/ports'
+import { until } from '../../support/until'
+import { installed, PATIENCE_MS, Servers } from './servers'
+
+const POSTGRES = '/usr/lib/postgresql'
+const BINARIES = `${POSTGRES}/${(existsSync(POSTGRES) ? readdirSync(POSTGRES) : []).sort((one, other) => Number(other) - Number(one))[0] ?? '15'}/bin`
+const SCOPE = 'shop'
+/** Patroni detaches PostgreSQL. This parent adopts it (PR_SET_CHILD_SUBREAPER), so that a member is one tree of processes. */
+const KEEPER = `
+import ctypes, os, sys
+ctypes.CDLL(None).prctl(36, 1)
+print('Patroni is process', os.spawnlp(os.P_NOWAIT, 'patroni', 'patroni', sys.argv[1]), flush=True)
+while True: os.wait()`
+
+export const patroniInstalled = (): boolean => installed('patroni postgresql etcd-server etcd-client', 'patroni', 'patronictl', 'etcd', 'etcdctl', `${BINARIES}/initdb`)
+
+export interface PatroniOptions {
+  /** The REST API speaks TLS, and asks for client certificates. Only p1 is started. */
+  readonly tls?: EtcdFiles
+  /** Where a member reaches the port of the store. Left out: directly. */
+  readonly through?: (name: string, port: number) => Promise<number>
+}
+
+/** A row of `patronictl list`. */
+export interface Row {
+  readonly Member: string
+  readonly Role: string
+  readonly State: string
+  readonly TL: number
+}
+
+export class PatroniCluster {
+  readonly servers = new Servers('patroni', 'postgres')
+  readonly store: EtcdTestCluster
+  readonly #ports = new Map<string, { readonly api: number; readonly database: number }>()
+
+  private constructor(store: EtcdTestCluster) {
+    this.store = store
+  }
+
+  static async start(options: PatroniOptions = {}): Promise<PatroniCluster> {
+    const cluster = new PatroniCluster(await EtcdTestCluster.start({ members: 1 }))
+    try {
+      const names = options.tls === undefined ? ['p1', 'p2', 'p3'] : ['p1']
+      for (const name of names) await cluster.#start(name, options)
+      await until('all members to run', PATIENCE_MS, () => names.every((name) => cluster.stored(`members/${name}`).includes('"state":"running"')))
+    } catch (error) {
+      await cluster.close()
+      throw error
+    }
+    return cluster
+  }
+
+  endpointOf(name: string): string {
+    return `127.0.0.1:${this.#portsOf(name).api}`
+  }
+
+  target(): Target {
+    return { engine: 'patroni', endpoints: [this.endpointOf('p1')], tls: null, auth: null }
+  }
+
+  /** A key of the cluster in the store; empty if there is none. */
+  stored(key: string): string {
+    return this.store.ctl(['get', `/service/${SCOPE}/${key}`, '--print-value-only']).stdout.trim()
+  }
+
+  leader(): Promise<string> {
+    return until('a holder of the lock', PATIENCE_MS, () => this.stored('leader') || undefined)
+  }
+
+  async standbys(): Promise<string[]> {
+    const leader = await this.leader()
+    return [...this.#ports.keys()].filter((name) => name !== leader)
+  }
+
+  async list(): Promise<Row[]> {
+    return JSON.parse(await this.servers.run(['patronictl', '-c', 'p1.yml', 'list', '-f', 'json'])) as Row[]
+  }
+
+  sql(name: string, query: string): Promise<string> {
+    return this.servers.run([`${BINARIES}/psql`, '-h', '127.0.0.1', '-p', String(this.#portsOf(name).database), '-U', 'postgres', '-XAtc', query])
+  }
+
+  /** Changes something through the REST API of the leader. */
+  async call(method: string, path: string, body: object = {}): Promise<void> {
+    const answer = await fetch(`http://${this.endpointOf(await this.leader())}${path}`, { method, body: JSON.stringify(body) })
+    if (!answer.ok) throw new Error(`${method} ${path}: ${await answer.text()}`)
+  }
+
+  /** SIGKILL for Patroni, and not for its PostgreSQL. */
+  killPatroniAlone(name: string): void {
+    process.kill(Number([...this.servers.logOf(name).matchAll(/^Patroni is process (\d+)/gm)].at(-1)?.[1]), 'SIGKILL')
+  }
+
+  async breakOne(): Promise<void> {
+    await this.servers.kill(present((await this.standbys()).at(-1), 'there is a standby'))
+  }
+
+  async close(): Promise<void> {
+    await this.servers.close()
+    await this.store.close()
+  }
+
+  #portsOf(name: string) {
+    return present(this.#ports.get(name), `there is a ${name}`)
+  }
+
+  async #start(name: string, { tls, through }: PatroniOptions): Promise<void> {
+    const [api = 0, database = 0] = await freePorts(2)
+    this.#ports.set(name, { api, database })
+    const [folder, { clientPort }] = [this.servers.folder(name), this.store.member('n1')]
+    const copy = (file: string, as: string): string => this.servers.file(as, readFileSync(file, 'utf8'))
+    const secure = tls && { certfile: copy(tls.serverCertificate, 'api.pem'), keyfile: copy(tls.serverKey, 'api.key'), cafile: copy(tls.ca, 'ca.pem'), verify_client: 'required' }
+    // JSON is YAML too.
+    this.servers.start(name, ['python3', '-c', KEEPER, this.servers.file(`${name}.yml`, JSON.stringify({
+      scope: SCOPE, name, watchdog: { mode: 'off' },
+      restapi: { listen: `127.0.0.1:${api}`, connect_address: `127.0.0.1:${api}`, ...secure },
+      etcd3: { hosts: [`127.0.0.1:${(await through?.(name, clientPort)) ?? clientPort}`], use_proxies: true },
+      bootstrap: {
+        // Patroni asks for loop_wait + 2 * retry_timeout <= ttl, and for a retry_timeout of 3 s.
+        dcs: { ttl: 7, loop_wait: 1, retry_timeout: 3, postgresql: { use_pg_rewind: true, parameters: { fsync: 'off', shared_buffers: '8MB', dynamic_shared_memory_type: 'mmap', wal_retrieve_retry_interval: '200ms' } } },
+        initdb: ['no-sync', { auth: 'trust' }, { 'wal-segsize': '1' }],
+      },
+      postgresql: {
+        listen: `127.0.0.1:${database}`, connect_address: `127.0.0.1:${database}`, data_dir: `${folder}/data`, bin_dir: BINARIES, pgpass: `${folder}/pgpass`,
+        authentication: { superuser: { username: 'postgres' }, replication: { username: 'replicator', password: 'replicates' } },
+        parameters: { unix_socket_directories: '' }, basebackup: [{ checkpoint: 'fast' }, 'no-sync'],
+      },
+    }))])
+  }
+}

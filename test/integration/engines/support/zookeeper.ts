@@ -1,0 +1,139 @@
+/** A real ZooKeeper ensemble on loopback. Its servers are called as Quorate calls them: server.1 and so on. */
+import { readFileSync } from 'node:fs'
+import { connect } from 'node:net'
+import { text } from 'node:stream/consumers'
+import type { Target } from '../../../../src/contract/engines'
+import { present } from '../../../../src/core/base'
+import { value } from '../../support/console'
+import type { EtcdFiles } from '../../support/etcd-cluster'
+import { freePorts } from '../../support/ports'
+import { until } from '../../support/until'
+import { installed, PATIENCE_MS, Servers } from './servers'
+import { watch, type Watched } from './watched'
+
+const JARS = ['zookeeper', 'slf4j-simple', 'netty-codec', 'netty-resolver', 'netty-transport-native-unix-common'].map((name) => `/usr/share/java/${name}.jar`)
+/** The first compiler alone and the simplest collector start fastest. */
+const JAVA = ['java', '-Xmx96m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData', '-cp', JARS.join(':')] as const
+
+export const zooKeeperInstalled = (): boolean => installed('zookeeper', 'java', '/usr/share/java/zookeeper.jar')
+
+export interface ZooKeeperOptions {
+  /** Left out: the default whitelist. */
+  readonly words?: string
+  /** The configuration tells no client ports. Each server then has an address of its own, and all have the same port. */
+  readonly isStatic?: boolean
+  /** A fourth server only observes. */
+  readonly hasObserver?: boolean
+  /** Each server also takes TLS, at a port that the configuration does not tell. */
+  readonly tls?: EtcdFiles
+  /** Where a server reaches the quorum port of another one. Left out: directly. */
+  readonly through?: (name: string, port: number, host: string) => Promise<number>
+}
+
+interface Server {
+  readonly name: string
+  readonly host: string
+  readonly type: string
+  readonly ports: Readonly<Record<'client' | 'secure' | 'quorum' | 'election', number>>
+}
+
+export class ZooKeeperCluster {
+  readonly servers = new Servers('zookeeper')
+  readonly members: Server[] = []
+
+  static async start(options: ZooKeeperOptions = { words: 'srvr,mntr,conf' }): Promise<ZooKeeperCluster> {
+    const cluster = new ZooKeeperCluster()
+    try {
+      for (const id of options.hasObserver === true ? [1, 2, 3, 4] : [1, 2, 3]) {
+        const [client = 0, secure = 0, quorum = 0, election = 0] = await freePorts(4)
+        const shared = options.isStatic === true ? cluster.members[0]?.ports : undefined
+        cluster.members.push({
+          name: `server.${id}`, host: `127.0.0.${options.isStatic === true ? id : 1}`, type: id === 4 ? 'observer' : 'participant',
+          ports: { client: shared?.client ?? client, secure: shared?.secure ?? secure, quorum, election },
+        })
+      }
+      for (const member of cluster.members) await cluster.#start(member, options)
+      await until('all servers to serve', PATIENCE_MS, async () => (await cluster.#modes()).every((mode) => mode !== undefined))
+    } catch (error) {
+      await cluster.close()
+      throw error
+    }
+    return cluster
+  }
+
+  endpointOf(name: string, port: 'client' | 'secure' = 'client'): string {
+    const { host, ports } = this.#member(name)
+    return `${host}:${ports[port]}`
+  }
+
+  target(): Target {
+    return { engine: 'zookeeper', endpoints: [this.endpointOf('server.1')], tls: null, auth: null }
+  }
+
+  /** Empty if the server does not answer. */
+  say(name: string, word: string): Promise<string> {
+    const { host, ports } = this.#member(name)
+    const socket = connect({ host, port: ports.client, signal: AbortSignal.timeout(5_000) })
+    socket.write(word)
+    return text(socket).catch(() => '')
+  }
+
+  /** Runs one command of zkCli. */
+  cli(name: string, ...command: readonly string[]): Promise<string> {
+    return this.servers.run([...JAVA, 'org.apache.zookeeper.ZooKeeperMain', '-server', this.endpointOf(name), ...command])
+  }
+
+  leader(): Promise<string> {
+    return until('a leader', PATIENCE_MS, async () => this.members[(await this.#modes()).indexOf('leader')]?.name)
+  }
+
+  async followers(): Promise<string[]> {
+    const leader = await this.leader()
+    return this.members.flatMap(({ name, type }) => (name !== leader && type === 'participant' ? [name] : []))
+  }
+
+  async breakOne(): Promise<void> {
+    await this.servers.kill(present((await this.followers()).at(-1), 'there is a follower'))
+  }
+
+  close(): Promise<void> {
+    return this.servers.close()
+  }
+
+  #member(name: string): Server {
+    return present(this.members.find((each) => each.name === name), `there is a ${name}`)
+  }
+
+  #modes(): Promise<(string | undefined)[]> {
+    return Promise.all(this.members.map(async ({ name }) => /^Mode: (\S+)/m.exec(await this.say(name, 'srvr'))?.[1]))
+  }
+
+  async #start(own: Server, { words, isStatic = false, tls, through }: ZooKeeperOptions): Promise<void> {
+    const folder = this.servers.folder(own.name)
+    this.servers.file(`${own.name}/myid`, own.name.replace('server.', ''))
+    const lineOf = async ({ name, host, type, ports }: Server): Promise<string> => {
+      const quorum = name === own.name || through === undefined ? ports.quorum : await through(own.name, ports.quorum, host)
+      return `${name}=${host}:${quorum}:${ports.election}:${type}${isStatic ? '' : `;${host}:${ports.client}`}`
+    }
+    const keys = tls && this.servers.file('keys.pem', `${await this.servers.run(['openssl', 'pkey', '-in', tls.serverKey])}\n${readFileSync(tls.serverCertificate, 'utf8')}`)
+    const configuration = this.servers.file(`${own.name}/zoo.cfg`, [
+      // A server is given up after 10 s of silence.
+      'tickTime=500', 'initLimit=60', 'syncLimit=20', `dataDir=${folder}`, 'preAllocSize=1024', 'admin.enableServer=false', 'skipACL=yes', `reconfigEnabled=${String(!isStatic)}`,
+      ...(words === undefined ? [] : [`4lw.commands.whitelist=${words}`]),
+      ...(isStatic ? [`clientPortAddress=${own.host}`, `clientPort=${own.ports.client}`] : []),
+      ...(tls === undefined ? [] : [
+        `secureClientPortAddress=${own.host}`, `secureClientPort=${own.ports.secure}`, 'serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory',
+        `ssl.keyStore.location=${keys ?? ''}`, `ssl.trustStore.location=${tls.ca}`, 'ssl.hostnameVerification=false',
+      ]),
+      ...await Promise.all(this.members.map(lineOf)),
+    ].join('\n'))
+    this.servers.start(own.name, [...JAVA, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', configuration])
+  }
+}
+
+/** Attaches it without the rules that only tell how busy the machine of the test is. */
+export async function watchZooKeeper(target: Target): Promise<Watched> {
+  const watched = await watch(target)
+  for (const name of ['latency', 'fsync-time', 'snapshot-time']) value(await watched.client.call('health.setRule', { clusterId: watched.clusterId, code: `zookeeper.${name}`, enabled: false }))
+  return watched
+}
