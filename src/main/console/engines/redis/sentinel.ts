@@ -72,7 +72,7 @@ export function answerOfServer(asked: Asked, { master, hasSentinels, hellos, new
   const { group, readings } = replicationOf(asked, all, self.id, sourceId)
   return {
     clusterId: clusterIdOf(master), memberId: self.id, members, ...(isWatched && { label: `Redis ${versionOf(info)} with Sentinel` }),
-    hints: [...(source === null ? [] : [source]), ...replicasOf(info).map(({ address }) => address), ...news.map(({ primary }) => primary)],
+    hints: [...(source === null ? [] : [source]), ...replicasOf(info).map(({ address }) => address), ...hellos.map(({ primary }) => primary)],
     said: saidBy(asked, { readings, groups: [{
       ...group, groupId: DATA, kind: 'data', failover: isWatched ? 'automatic' : 'manual',
       fence: epochs.length === 0 ? NOT_REPORTED : { kind: 'redis-epoch', value: epochs.reduce((one, other) => (one > other ? one : other)) },
