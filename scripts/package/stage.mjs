@@ -57,6 +57,7 @@ export async function stage(folder, electron) {
   const licences = [readFileSync(inRoot('LICENSE'), 'utf8'), ...['main', 'renderer'].map((part) => take(at(`app/out/${part}/${LICENCES}`)))].join('\n')
   put(at(`beside/${LICENCES}`), licences)
   cpSync(electron.sqliteBinding ?? inRoot('node_modules', 'better-sqlite3', 'prebuilds', `${process.platform}-${process.arch}.node`), at('beside/better_sqlite3.node'))
+  cpSync(inRoot('resources', 'grafana-dashboard.json'), at('beside/grafana-dashboard.json'))
   if (process.platform !== 'linux') return
 
   put(at('usr/share/doc/quorate/copyright'), licences)

@@ -109,6 +109,8 @@ export const CONSOLE_SENTENCES = {
   'notice.update': 'Quorate {version} is available; this is {running}. On Linux, install it with your package manager.',
   'notice.update-unknown': '{address} did not tell the newest version. Quorate asks again tomorrow.',
   'notice.secrets-in-memory': 'This system has no secret store that keeps secrets. Passwords and keys are held in memory and asked for again after a restart.',
+  'notice.metrics-port': 'Prometheus cannot scrape Quorate at {address}: {reason} Choose another port in the settings.',
+  'notice.prometheus-set-aside': 'The list of Prometheus servers could not be read. It was kept as {file}. Name them again.',
   'notice.clusters-set-aside': 'The list of clusters could not be read. It was kept as {file}, and a new one was started.',
   'notice.settings-set-aside': 'The settings could not be read. They were kept as {file}, and the defaults hold.',
   'notice.alert-rules-set-aside': 'The rules of alerts could not be read. They were kept as {file}, and the default rules are in force.',

@@ -8,7 +8,9 @@ import { historyContract } from './history'
 import { hostsContract } from './hosts'
 import { incidentsContract } from './incidents'
 import { loadContract } from './load'
+import { metricsContract } from './metrics'
 import { probeContract } from './probe'
+import { prometheusContract } from './prometheus'
 import { receiversContract } from './receivers'
 import { sandboxContract } from './sandbox'
 import { silencesContract } from './silences'
@@ -28,6 +30,8 @@ export const consoleContract = {
   ...incidentsContract,
   ...silencesContract,
   ...receiversContract,
+  ...metricsContract,
+  ...prometheusContract,
   ...systemContract,
 } as const
 export type ConsoleContract = typeof consoleContract

@@ -27,6 +27,16 @@ export interface SeriesPoints {
   readonly stepMs: number
 }
 
+export const seriesQuerySchema = v.object({
+  clusterId,
+  metrics: v.pipe(v.array(v.picklist(METRICS)), v.minLength(1), v.maxLength(METRICS.length)),
+  nodeIds: v.nullable(v.array(nodeId)),
+  fromMs: timeMs,
+  toMs: timeMs,
+  pointsMax: v.pipe(v.number(), v.integer(), v.minValue(2), v.maxValue(4000)),
+})
+export type SeriesQuery = v.InferOutput<typeof seriesQuerySchema>
+
 export interface RecordedEvent {
   readonly id: number
   readonly atMs: number
@@ -57,17 +67,7 @@ export interface HistoryExtent {
 export const historyContract = {
   'history.extent': call<HistoryExtent>()(v.object({ clusterId: v.nullable(clusterId) }), ['unavailable']),
   /** Points of every series of the metrics asked for, at most `pointsMax` each (min, max and last of each bucket). */
-  'history.series': call<{ readonly series: readonly SeriesPoints[] }>()(
-    v.object({
-      clusterId,
-      metrics: v.pipe(v.array(v.picklist(METRICS)), v.minLength(1), v.maxLength(METRICS.length)),
-      nodeIds: v.nullable(v.array(nodeId)),
-      fromMs: timeMs,
-      toMs: timeMs,
-      pointsMax: v.pipe(v.number(), v.integer(), v.minValue(2), v.maxValue(4000)),
-    }),
-    ['unavailable'],
-  ),
+  'history.series': call<{ readonly series: readonly SeriesPoints[] }>()(seriesQuerySchema, ['unavailable']),
   /** The cluster as it was: the latest word of each member at that time. */
   'history.moment': call<ClusterMoment>()(v.object({ clusterId, atMs: timeMs }), ['unavailable']),
   /** A stretch to scrub through: the moment at its beginning, then every change in time order. With `groupId`, members speak of that group only. */

@@ -1,6 +1,8 @@
 /** The console itself: what it is, how it fares, and its settings. */
 import * as v from 'valibot'
 import { call, stream } from './define'
+import { memberPort } from './fields'
+import { METRICS_HOSTS } from './metrics'
 
 export interface SystemNotice {
   readonly id: string
@@ -44,11 +46,13 @@ export const settingsSchema = v.object({
   updatesUrl: v.optional(v.pipe(v.string(), v.regex(UPDATES_URL)), ''),
   /** The Node for hosts that have none. Empty: it is fetched. */
   nodeFile: v.optional(v.pipe(v.string(), v.regex(NODE_FILE)), ''),
+  /** Where Prometheus may scrape the metrics. Null: no port is opened for them. */
+  metrics: v.optional(v.nullable(v.object({ host: v.picklist(METRICS_HOSTS), port: memberPort })), null),
 })
 export type Settings = v.InferOutput<typeof settingsSchema>
 
 export const SETTINGS_DEFAULTS: Settings = {
-  theme: 'system', language: 'system', retentionDays: 30, pollIntervalMs: 500, notifications: true, resumeSandboxes: true, zones: {}, updatesUrl: '', nodeFile: '',
+  theme: 'system', language: 'system', retentionDays: 30, pollIntervalMs: 500, notifications: true, resumeSandboxes: true, zones: {}, updatesUrl: '', nodeFile: '', metrics: null,
 }
 
 export const systemContract = {

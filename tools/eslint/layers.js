@@ -50,10 +50,15 @@ export const LAYERS = [
   row('src/main/console/operations', ['src/contract', 'src/core', 'src/main/console/hosts'], true, ['valibot']),
   row('src/main/console/history', ['src/contract', 'src/core', 'src/wire', 'src/main/console/words'], true, ['better-sqlite3', 'valibot']),
   row('src/main/console/engines', ['src/contract', 'src/core', 'src/wire', 'src/main/console/time'], true, ['valibot', ...CLIENTS]),
+  // What every HTTP port has.
+  row('src/main/listening', [], true),
+  row('src/main/console/metrics', ['src/contract', 'src/core', 'src/wire', 'src/main/listening', 'src/main/console/data-directory'], true),
+  // Engines say what their members export, and their way to read pages passes tunnels.
+  row('src/main/console/prometheus', ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines'], true, ['valibot']),
   // How a host is reached: configuration, known keys, connections. The console and the command line use it.
   row('src/main/ssh', ['src/contract', 'src/core'], true, ['ssh2', 'valibot']),
   row('src/main/console', ['src/contract', 'src/core', 'src/wire', 'src/main/console', 'src/main/ssh'], true, ['valibot', 'electron']),
-  row('src/main/serve', ['src/contract', 'src/core', 'src/wire', 'src/main/console', 'src/main/installed'], true, ['ws', 'valibot']),
+  row('src/main/serve', ['src/contract', 'src/core', 'src/wire', 'src/main/console', 'src/main/installed', 'src/main/listening'], true, ['ws', 'valibot']),
   row('src/main/cli', ['src/contract', 'src/core', 'src/wire', 'src/sim', 'src/main/ssh', 'src/runtime/client', 'src/runtime/driver', 'src/runtime/ports', 'src/runtime/signer', 'src/runtime/trust', 'src/main/console', 'src/main/serve', 'src/main/installed'], true, ['commander', 'ws', 'valibot']),
   row('src/preload', ['src/contract'], false, ['electron']),
   row(`${R}/ui`, [], false, ['vue', 'reka-ui', 'lucide-vue-next']),
@@ -64,7 +69,7 @@ export const LAYERS = [
   row(`${R}/bridge/fake`, ['src/contract', 'src/core', 'src/wire', `${R}/bridge`], false, []),
   row(`${R}/composables`, ['src/contract', 'src/core', 'src/wire', `${R}/bridge`, `${R}/ui/intl`, `${R}/ui/ticking`], false, ['vue', 'pinia', 'vue-i18n', 'chart.js']),
   // Parts of screens that several screens show, drawn with the components.
-  ...['consensus', 'drawing', 'fence', 'sandbox'].map((each) => row(`${R}/composables/${each}`, ['src/contract', 'src/core', `${R}/bridge`, `${R}/composables`, `${R}/ui`], false, ['vue', 'pinia', 'vue-i18n', 'lucide-vue-next'])),
+  ...['consensus', 'drawing', 'fence', 'sandbox', 'spans'].map((each) => row(`${R}/composables/${each}`, ['src/contract', 'src/core', `${R}/bridge`, `${R}/composables`, `${R}/ui`], false, ['vue', 'pinia', 'vue-i18n', 'lucide-vue-next'])),
   row(`${R}/composables/incidents`, [...FEATURE_MAY, 'src/wire'], false, VUE),
   row(`${R}/composables/ranking`, FEATURE_MAY, false, VUE),
   // The simulator runs in a worker of the window.

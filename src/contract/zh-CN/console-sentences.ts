@@ -107,6 +107,8 @@ export default {
   'notice.update': 'Quorate {version} 已发布，当前版本为 {running}。在 Linux 上请用包管理器安装。',
   'notice.update-unknown': '未能从 {address} 得知最新版本。Quorate 明天会再次查询。',
   'notice.secrets-in-memory': '本系统没有可保存密钥的存储。密码和密钥只保存在内存中，重启后需要重新输入。',
+  'notice.metrics-port': 'Prometheus 无法在 {address} 抓取 Quorate：{reason} 请在设置中另选一个端口。',
+  'notice.prometheus-set-aside': '无法读取 Prometheus 服务器列表。原文件已保留为 {file}。请重新填写。',
   'notice.clusters-set-aside': '集群列表无法读取，已另存为 {file}，并新建了一份。',
   'notice.settings-set-aside': '设置无法读取，已另存为 {file}，现采用默认值。',
   'notice.alert-rules-set-aside': '告警规则无法读取，已另存为 {file}，现采用默认规则。',

@@ -28,7 +28,7 @@ export async function serveHere(request: ServeRequest, terminal: Terminal): Prom
   const started = await runServe({ dataDirectory, port, firstCluster, version: terminal.version, log: logTo(terminal),
     nativeBinding: nativeBinding() })
   if (!started.ok) return failed(started.error)
-  terminal.out(`Quorate is at ${started.value.url}\n`)
+  terminal.out(started.value.greeting)
   await terminal.untilStopped()
   await started.value.stop()
   return { exitCode: EXIT.ok }

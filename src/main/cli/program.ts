@@ -45,6 +45,8 @@ function serveCommand(options: ProgramOptions, finish: Finish): Command {
     })
     .addHelpText('after', `
 The address it prints holds a token: whoever has it may use the console.
+/metrics is for Prometheus. Its token can only read, and stays in the file metrics-token of the data folder;
+delete the file before a start to renew it. Give a --port, so that the address stays too.
 
 Examples:
   $ quorate serve

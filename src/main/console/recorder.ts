@@ -2,7 +2,7 @@
 import path from 'node:path'
 import type { ClusterInfo } from '../../contract/clusters'
 import type { AlertState, healthContract } from '../../contract/health'
-import type { historyContract } from '../../contract/history'
+import type { historyContract, SeriesPoints, SeriesQuery } from '../../contract/history'
 import { HOSTS_HISTORY } from '../../contract/hosts'
 import type { Incident, IncidentNotification, incidentsContract } from '../../contract/incidents'
 import type { LoadSample } from '../../contract/load'
@@ -143,6 +143,12 @@ export class Recorder {
   keepOnly(clusterIds: readonly string[]): void {
     this.health.keepOnly(clusterIds)
     this.incidents.keepOnly(clusterIds, this.given.options.nowMs())
+  }
+
+  /** Empty if nothing is being recorded. */
+  series(query: SeriesQuery): readonly SeriesPoints[] {
+    const found = this.history?.series(query)
+    return found?.ok === true ? found.value : []
   }
 
   setRetentionDays(days: number): void {

@@ -1,5 +1,4 @@
 /** The console service: every domain put together. Knows nothing of Electron; the same behind a window and behind `quorate serve`. */
-import path from 'node:path'
 import * as v from 'valibot'
 import type { Result } from '../../core/base'
 import { fail, ok } from '../../core/base'
@@ -15,6 +14,7 @@ import type { Channel } from '../../wire/channel'
 import type { Handlers } from '../../wire/handlers'
 import { serveChannel } from '../../wire/serve'
 import { openAllowedCommands } from './allowed-commands'
+import { inBackground } from './background'
 import { badgeOf } from './badge'
 import { clusterHandlers } from './cluster-handlers'
 import { conflictHandlers } from './conflicts'
@@ -25,19 +25,22 @@ import { consoleEvent, endedEvent, GAP_TOLD_FROM_MS, operationEvents } from './e
 import { groupHandlers } from './group-handlers'
 import { hostHandlers } from './host-handlers'
 import { takeUpNotices } from './left-notices'
+import { listSandboxes } from './listed-sandboxes'
 import { createLive, watchForSleep, type Live, type Settled, type SleepWatch } from './live'
+import { Metrics } from './metrics'
 import type { Badge, ConsoleOptions } from './options'
 import { takeUpOldRecords } from './engines-file'
 import type { Probes } from './probe'
 import { openProbes } from './probe-handlers'
+import { Prometheus, sourcesSchema } from './prometheus'
 import { Recorder } from './recorder'
-import { followNetworks, Hosts, localHost, type Roaming } from './hosts'
+import { followNetworks, Hosts, localHost, portOwner, type Roaming } from './hosts'
 import { openNetwork, removeDeadTunnels, Tunnels } from '../ssh'
 import { openKeptSecrets } from './kept-secrets'
 import { createQuestionDesk, type QuestionDesk } from './questions'
 import { createRegistry, oldRecordsSchema, registrySchema, type Registry } from './registry'
 import { Sandbox } from './sandbox'
-import { createSandboxCluster, loadHandlers, sandboxHandlers, sandboxInfo, startTelling, type SandboxHandlersOptions } from './sandbox-handlers'
+import { createSandboxCluster, loadHandlers, sandboxHandlers, startTelling, type SandboxHandlersOptions } from './sandbox-handlers'
 import { createNotices, createSettings, Updates, type Notices, type SettingsStore } from './system'
 import { systemHandlers } from './system-handlers'
 import { createTopic } from './topic'
@@ -68,6 +71,7 @@ export async function createConsole(options: ConsoleOptions): Promise<Result<Con
 export class ConsoleService {
   readonly dataDirectory: string
   readonly handlers: Handlers<ConsoleContract>
+  readonly metrics: Metrics
   private readonly options: ConsoleOptions
   private readonly directory: DataDirectory
   private readonly lists = createTopic<readonly ClusterInfo[]>()
@@ -89,6 +93,7 @@ export class ConsoleService {
   private readonly sandbox: Sandbox
   private readonly probes: Probes
   private readonly engines: Engines
+  private readonly prometheus: Prometheus
   private readonly usedHosts: UsedHosts
   private readonly sleep: SleepWatch
   private readonly roaming: Roaming
@@ -96,6 +101,7 @@ export class ConsoleService {
   private readonly before = new Map<string, SandboxState>()
   /** Of the windows and commands that are connected. */
   readonly channels = new Set<Channel>()
+  private readonly tunnels = (via: string, sshConfig: string | null): Tunnels => new Tunnels(this.hosts.network(sshConfig), via)
   private badge: Badge | null = null
   private commandSocket: CommandSocket | null = null
   private secretStore: SystemStatus['secretStore'] = 'system'
@@ -117,6 +123,7 @@ export class ConsoleService {
       this.recorder.setRetentionDays(settings.retentionDays)
       options.onTheme?.(settings.theme)
       void this.updates?.follow(settings)
+      this.metrics.follow(settings.metrics)
     })
     const list = this.document('clusters.json', registrySchema, { version: 2, clusters: [] }, 'notice.clusters-set-aside')
     this.fresh = list.isNew
@@ -140,6 +147,11 @@ export class ConsoleService {
     this.sandbox = this.openSandbox()
     this.probes = openProbes(this.sandboxOptions(), this.live, this.recorder.health)
     this.engines = this.openEngines()
+    this.metrics = new Metrics({ ...options, directory, notices: this.notices, portOwner, clusters: this.registry.list, viewOf: this.live.toldView, alertsOf: (clusterId) => this.recorder.health.open(clusterId) })
+    this.prometheus = new Prometheus({
+      ...options, kept: this.document('prometheus.json', sourcesSchema, [], 'notice.prometheus-set-aside'), tunnels: this.tunnels, targetOf: (clusterId) => this.engines.targetOf(clusterId),
+      viewOf: this.live.toldView, recorded: (query) => this.recorder.series(query),
+    })
     this.usedHosts = this.openUsedHosts()
     this.sleep = watchForSleep({ nowMs, onBeat: () => { this.recorder.health.tick(); this.live.tick() }, onGap: (fromMs, toMs) => this.slept(fromMs, toMs) })
     this.roaming = followNetworks(this.hosts, this.usedHosts)
@@ -150,37 +162,20 @@ export class ConsoleService {
   async start(): Promise<void> {
     if (this.options.onlyRecords === true) return this.usedHosts.close()
     const found = await this.sandbox.load()
-    const { registry, sandbox, notices } = this
-    for (const file of found.files) {
-      registry.add(sandboxInfo(file))
-      this.expectMembers(file.clusterId)
-      registry.pause(file.clusterId, true)
-    }
-    for (const { directory, reason } of found.unreadable) notices.raise(`sandbox-unreadable-${path.basename(directory)}`, 'warning', 'notice.sandbox-unreadable', { directory, reason })
-    for (const { id } of registry.list()) {
-      if (sandbox.has(id) || registry.recordOf(id) !== null) continue
-      // A cluster whose folder is gone has nothing left to show; one that cannot be read keeps its name and its place.
-      if (found.unreadable.some(({ directory }) => [id, 'sandboxes'].includes(path.basename(directory)))) this.keepUnread(id)
-      else registry.remove(id)
-    }
-    this.recorder.keepOnly(registry.list().map(({ id }) => id))
+    listSandboxes(found, { ...this.sandboxOptions(), onUnread: (clusterId) => this.live.expected(clusterId, []) })
+    this.recorder.keepOnly(this.registry.list().map(({ id }) => id))
     this.recorder.event(consoleEvent('console-started', 'event.console-started', { atMs: this.startedAtMs, clusterId: null }, { version: this.options.version }))
     this.askMembers()
-    await this.inBackground('commands', () => this.listenForCommands())
+    await inBackground(this.options.log, 'commands', () => this.listenForCommands())
     removeDeadTunnels()
-    void this.inBackground('the attached clusters', () => this.resumeEngines())
+    void inBackground(this.options.log, 'the attached clusters', () => this.resumeEngines())
     // Those on other hosts run anyway.
     const resumesLocal = this.settings.get().resumeSandboxes && this.options.onlyHosts !== true
-    void this.inBackground('the clusters that ran', () => this.resumeSandboxes(found.files.filter((file) => file.running && (resumesLocal || file.nodes.some(({ host }) => host !== undefined))).map((file) => file.clusterId)))
-    void this.inBackground('the secret store', () => this.probeSecrets())
+    void inBackground(this.options.log, 'the clusters that ran', () => this.resumeSandboxes(found.files.filter((file) => file.running && (resumesLocal || file.nodes.some(({ host }) => host !== undefined))).map((file) => file.clusterId)))
+    void inBackground(this.options.log, 'the secret store', () => this.probeSecrets())
     this.options.onTheme?.(this.settings.get().theme)
     void this.updates?.follow(this.settings.get())
-  }
-
-  /** It is listed, stopped and without members, until its folder can be read. */
-  private keepUnread(clusterId: string): void {
-    this.registry.pause(clusterId, true)
-    this.live.expected(clusterId, [])
+    this.metrics.follow(this.settings.get().metrics)
   }
 
   /** Tells whom a cluster is to have, and which of them fail together. */
@@ -205,7 +200,7 @@ export class ConsoleService {
   private async end(): Promise<void> {
     const { recorder, options } = this
     clearTimeout(this.nextRound)
-    for (const part of [this.sleep, this.roaming, this.live, this.engines, this.usedHosts, this.updates]) part?.close()
+    for (const part of [this.sleep, this.roaming, this.live, this.engines, this.metrics, this.prometheus, this.usedHosts, this.updates]) part?.close()
     if (options.onlyRecords !== true) recorder.event(consoleEvent('console-stopped', 'event.console-stopped', { atMs: options.nowMs(), clusterId: null }))
     const timer = new Promise<void>((resolve) => void setTimeout(resolve, STOP_TIMEOUT_MS).unref())
     await Promise.race([this.probes.close().then(() => this.sandbox.close()), timer])
@@ -260,7 +255,7 @@ export class ConsoleService {
   private openEngines(): Engines {
     const { secrets, nowMs, log } = this.options
     return new Engines({
-      secrets, nowMs, log, clusters: this.registry, tunnels: (via, sshConfig) => new Tunnels(this.hosts.network(sshConfig), via),
+      secrets, nowMs, log, clusters: this.registry, tunnels: this.tunnels,
       onObservation: this.live.observed,
       onExpected: (clusterId, expected) => this.live.expected(clusterId, expected),
       onAttached: ({ id, name }) => {
@@ -310,14 +305,6 @@ export class ConsoleService {
     if (this.secretStore !== 'system' && this.engines.hasUnkeptSecrets) this.notices.raise('secrets-in-memory', 'info', 'notice.secrets-in-memory')
   }
 
-  private async inBackground(what: string, work: () => Promise<void>): Promise<void> {
-    try {
-      await work()
-    } catch (error) {
-      this.options.log.error(`Taking up ${what} failed: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
-    }
-  }
-
   private settled(settled: Settled): void {
     if (!this.registry.get(settled.moment.clusterId)) return
     this.recorder.settled(settled)
@@ -353,6 +340,7 @@ export class ConsoleService {
     this.live.remove(clusterId)
     this.before.delete(clusterId)
     this.recorder.forget(clusterId)
+    this.prometheus.forget(clusterId)
   }
 
   private status(): SystemStatus {
@@ -391,6 +379,8 @@ export class ConsoleService {
       ...engines.handlers,
       ...recorder.handlers,
       ...recorder.receivers.handlers,
+      ...this.metrics.handlers,
+      ...this.prometheus.handlers,
       ...systemHandlers({ notices, settings, statuses, status: () => this.status() }),
     }
   }

@@ -1,7 +1,8 @@
 import type { IncomingMessage } from 'node:http'
 import { describe, expect, it } from 'vitest'
 import { LOOPBACK_PROTOCOL, loopbackProtocols } from '../../contract/loopback'
-import { createGuard, newToken, sameToken } from './guard'
+import { newToken, sameToken } from '../listening'
+import { createGuard } from './guard'
 
 const TOKEN = newToken()
 const request = (headers: Record<string, string>, again: readonly string[] = []): IncomingMessage => {

@@ -61,7 +61,7 @@ async function main(): Promise<number | null> {
   process.once('SIGTERM', stop)
   process.once('SIGHUP', stop)
   // Last: whoever reads it may ask for the end at once.
-  process.stdout.write(`Quorate is at ${started.value.url}\n`)
+  process.stdout.write(started.value.greeting)
   return null
 }
 

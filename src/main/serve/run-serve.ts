@@ -3,6 +3,7 @@ import path from 'node:path'
 import type { Result } from '../../core/base'
 import { fail, ok } from '../../core/base'
 import { childProcesses } from '../console/hosts'
+import { METRICS_PATH } from '../../contract/metrics'
 import { MEMORY_ONLY, type Log } from '../../contract/ports'
 import { createConsole, type ConsoleService } from '../console/service'
 import { builtPlaces, type BuiltPlaces } from './places'
@@ -28,6 +29,8 @@ export interface Serving {
   readonly port: number
   /** Holds the token of this run in its fragment: show it once, to the person who started it. */
   readonly url: string
+  /** Lines for the person who started it: the address, and where the metrics and their token are. */
+  readonly greeting: string
   stop(): Promise<void>
 }
 
@@ -49,15 +52,18 @@ export async function runServe(options: ServeOptions): Promise<Result<Serving, S
   const console = opened.value
   const server = await startServer({
     host: options.host ?? '127.0.0.1', port: options.port, rendererDirectory: places.rendererDirectory,
-    onChannel: (channel) => console.connect(channel),
+    onChannel: (channel) => console.connect(channel), onMetrics: console.metrics.answer,
     ...(options.token === undefined ? {} : { token: options.token }),
   })
   if (!server.ok) {
     await console.stop()
     return server
   }
+  const { port, url } = server.value
+  const token = console.metrics.token()
+  const metrics = token.ok ? `Metrics are at ${new URL(METRICS_PATH, url).href}, with the bearer token in ${console.metrics.tokenFile}` : `Metrics are off. ${token.error.message}`
   return ok({
-    console, port: server.value.port, url: server.value.url,
+    console, port, url, greeting: `Quorate is at ${url}\n${metrics}\n`,
     stop: async () => {
       await Promise.all([server.value.close(), console.stop()])
     },

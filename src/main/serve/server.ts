@@ -1,9 +1,8 @@
-/** HTTP for the built window and a WebSocket for the console contract, on loopback. */
+/** HTTP for the built window and the metrics, and a WebSocket for the console contract, on loopback. */
 import { randomBytes } from 'node:crypto'
 import { createReadStream, realpathSync } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { WebSocketServer, type WebSocket } from 'ws'
@@ -14,7 +13,9 @@ import { LOOPBACK_PROTOCOL, LOOPBACK_SOCKET_PATH, TOKEN_PARAMETER } from '../../
 import { webSocketChannel, type Channel } from '../../wire/channel'
 import { WIRE_LIMITS } from '../../wire/messages'
 import { portOwner } from '../console/hosts'
-import { createGuard, newToken, type Guard } from './guard'
+import { asksForMetrics } from '../console/metrics'
+import { listen, newToken } from '../listening'
+import { createGuard, type Guard } from './guard'
 import { staticFile } from './static-files'
 
 export interface ServerOptions {
@@ -24,6 +25,8 @@ export interface ServerOptions {
   /** The folder of the built window. */
   readonly rendererDirectory: string
   readonly onChannel: (channel: Channel) => void
+  /** Answers `/metrics`, and checks its token itself. */
+  readonly onMetrics: RequestListener
   /** Of this run; made up where it is not given. */
   readonly token?: string
 }
@@ -38,20 +41,6 @@ export interface LoopbackServer {
 export type ListenCode = 'port-in-use' | 'listen-failed' | 'window-missing'
 
 const SOCKETS_MAX = 64
-/**
- * Connections that have not shown the token, pages and strangers alike. A newer one displaces the oldest, so strangers keep nobody out.
- * Each holds at most one request: 8 KiB of headers and 64 KiB of a body or a file. So this is the limit for what all of them hold.
- */
-const UNPROVEN_MAX = 512
-/** Waiting to be accepted, at most: fewer than UNPROVEN_MAX, so that nobody is displaced before its request was read. */
-const BACKLOG = 256
-const UNPROVEN_LIMITS = {
-  headersTimeout: 5_000, requestTimeout: 10_000, keepAliveTimeout: 5_000, maxHeaderSize: 8_192,
-  /** How often the first two are looked at. */
-  connectionsCheckingInterval: 1_000,
-} as const
-/** Without a byte in either direction; also for those that do not read what they asked for. */
-const IDLE_TIMEOUT_MS = 10_000
 const NONCE_BYTES = 16
 const PING_EVERY_MS = 15_000
 const PINGS_UNANSWERED_MAX = 2
@@ -63,26 +52,18 @@ export async function startServer(options: ServerOptions): Promise<Result<Loopba
     return fail('window-missing', `The window is not built: there is no index.html in ${options.rendererDirectory}.`, 'Run `npm run build`.')
   }
   const token = options.token ?? newToken()
-  const server = createServer(UNPROVEN_LIMITS)
-  server.timeout = IDLE_TIMEOUT_MS
-  const unproven = displaceOldest(server)
-  const listening = await listen(server, options)
-  if (!listening.ok) return listening
-  const { port } = server.address() as AddressInfo
+  const listening = await listen(options.host, options.port)
+  if (listening instanceof Error) return notListening(listening, options)
+  const { server, port, unproven, onRequest } = listening
   const guard = createGuard(options.host, port, token)
   const name = options.host === '::1' ? '[::1]' : options.host
   const sockets = new WebSocketServer({
     noServer: true, maxPayload: WIRE_LIMITS.messageBytesMax, perMessageDeflate: false, clientTracking: true,
     handleProtocols: () => LOOPBACK_PROTOCOL,
   })
-  const answering = new WeakSet<Duplex>()
-  server.on('request', (request, response) => {
-    const { socket } = request
-    // No browser sends a second request before the first is answered, and each one that waits would hold memory.
-    if (answering.has(socket)) return socket.destroy()
-    answering.add(socket)
-    response.once('close', () => answering.delete(socket))
-    void respond(request, response, guard, root, `ws://${request.headers.host ?? ''}`)
+  onRequest((request, response) => {
+    if (asksForMetrics(request) && guard.request(request).status === 200) options.onMetrics(request, response)
+    else void respond(request, response, guard, root, `ws://${request.headers.host ?? ''}`)
   })
   server.on('upgrade', (request, socket, head) => {
     // Without a listener an error of a socket that is refused would end the process.
@@ -102,18 +83,6 @@ export async function startServer(options: ServerOptions): Promise<Result<Loopba
     url: `http://${name}:${port}/#${TOKEN_PARAMETER}=${token}`,
     close: () => close(server, sockets),
   })
-}
-
-/** The connections without proof, the oldest first. The caller takes out the one that has shown the token. */
-function displaceOldest(server: Server): Set<Duplex> {
-  const unproven = new Set<Duplex>()
-  server.on('connection', (socket: Duplex) => {
-    const [oldest] = unproven
-    if (unproven.size >= UNPROVEN_MAX) oldest?.destroy()
-    unproven.add(socket)
-    socket.once('close', () => unproven.delete(socket))
-  })
-  return unproven
 }
 
 /** Ends the connection of a page that answers no pings: nothing else tells of a machine that sleeps or is cut off. */
@@ -138,18 +107,10 @@ function realPath(directory: string): string | null {
   }
 }
 
-function listen(server: Server, { host, port }: ServerOptions): Promise<Result<null, ListenCode>> {
-  return new Promise((resolve) => {
-    server.once('error', (error: NodeJS.ErrnoException) => {
-      if (error.code === 'EADDRINUSE') {
-        void portOwner(port).then((owner) => {
-          const by = owner === null ? '' : ` by ${owner}`
-          resolve(fail('port-in-use', `Port ${port} on ${host} is in use${by}.`, 'End that process, or choose another port with --port N (0 takes a free one).'))
-        })
-      } else resolve(fail('listen-failed', `Quorate could not listen on ${host}:${port} (${error.code ?? error.message}).`, 'Choose another port with --port N.'))
-    })
-    server.listen({ host, port, exclusive: true, backlog: BACKLOG }, () => resolve(ok(null)))
-  })
+async function notListening({ code, message }: NodeJS.ErrnoException, { host, port }: ServerOptions): Promise<Result<never, ListenCode>> {
+  if (code !== 'EADDRINUSE') return fail('listen-failed', `Quorate could not listen on ${host}:${port} (${code ?? message}).`, 'Choose another port with --port N.')
+  const owner = await portOwner(port)
+  return fail('port-in-use', `Port ${port} on ${host} is in use${owner === null ? '' : ` by ${owner}`}.`, 'End that process, or choose another port with --port N (0 takes a free one).')
 }
 
 const REASONS: Readonly<Record<number, string>> = { 401: 'Unauthorized', 403: 'Forbidden', 404: 'Not Found', 503: 'Service Unavailable' }

@@ -31,7 +31,7 @@ export function openDocument<Schema extends v.GenericSchema>(
     get: (): v.InferOutput<Schema> => content,
     /** Durable before it returns. On failure the old content stays in force. */
     set: (next: v.InferOutput<Schema>): Result<null, WriteCode> => {
-      const written = replace(file, toJson(next))
+      const written = replaceFile(file, toJson(next))
       if (written.ok) content = next
       return written
     },
@@ -59,7 +59,8 @@ function readDocument<Schema extends v.GenericSchema>(file: string, schema: Sche
   }
 }
 
-function replace(file: string, text: string): Result<null, WriteCode> {
+/** Durable before it returns, and for its owner alone to read. */
+export function replaceFile(file: string, text: string): Result<null, WriteCode> {
   const temporary = `${file}.new`
   try {
     const descriptor = openSync(temporary, 'w', 0o600)

@@ -1,3 +1,3 @@
-export { openDocument, UnreadableFile } from './document'
+export { openDocument, replaceFile, UnreadableFile } from './document'
 export { openDataDirectory, type DataDirectory, type DataDirectoryCode } from './data-directory'
 export { BRIEF_HOLDER } from './lock'

@@ -4,6 +4,7 @@
  */
 import type { EngineDescription, ProbeStep, Target } from '../../../contract/engines'
 import type { NodeObservation } from '../../../core/observation'
+import type { Exported } from './exported'
 import type { KnownMember } from './membership'
 import type { TlsMaterial } from './pem'
 import type { Tunnel, Tunnels } from './ports'
@@ -73,6 +74,8 @@ export interface Expected extends EngineDescription {
   readonly forgetsMembers?: true
   /** Members are asked at most this often, whatever the settings say. */
   readonly intervalMsMin?: number
+  /** What members export to Prometheus by themselves. Left out: nothing. */
+  readonly exported?: Exported
 }
 
 export interface Engine extends Expected {

@@ -25,6 +25,8 @@ export interface PageOptions {
   readonly bytesMax?: number
   /** Sent with each request, as basic authentication. */
   readonly auth?: Access['auth']
+  /** Sent with each request, as a bearer token. */
+  readonly token?: string
 }
 
 /** A slow page delays no other, as long as fewer than this many are read at once. */
@@ -49,10 +51,10 @@ export class PageReader {
 
   /** Rejects unless the whole page came in time and within the limit. */
   async get(path: string, timeoutMs: number): Promise<Page> {
-    const { auth } = this.#options
+    const { auth, token } = this.#options
     const options = {
-      agent: this.#agent, socketPath: this.#socketPath, headers: { 'accept-encoding': 'gzip' }, signal: AbortSignal.timeout(Math.max(0, Math.ceil(timeoutMs))),
-      ...(auth && { auth: `${auth.user}:${auth.password}` }),
+      agent: this.#agent, socketPath: this.#socketPath, signal: AbortSignal.timeout(Math.max(0, Math.ceil(timeoutMs))),
+      headers: { 'accept-encoding': 'gzip', ...(token !== undefined && { authorization: `Bearer ${token}` }) }, ...(auth && { auth: `${auth.user}:${auth.password}` }),
     }
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
       (this.#isSecure ? httpsRequest : httpRequest)(`${this.#isSecure ? 'https' : 'http'}://${this.#endpoint}${path}`, options, resolve).on('error', reject).on('close', () => { reject(new Error('the connection ended before the answer did')) }).end()

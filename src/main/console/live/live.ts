@@ -147,6 +147,8 @@ export function createLive(options: LiveOptions) {
     whole: (clusterId: string): WholeMoment => lastJudged(wholeNow(clusterId)),
     /** As it was told last. */
     told: (clusterId: string): ClusterDerivation | null => entries.get(clusterId)?.view?.derivation ?? null,
+    /** The same with what the members said. */
+    toldView: (clusterId: string): ClusterView | null => entries.get(clusterId)?.view ?? null,
     /** The user changes the cluster through Quorate, or just has. */
     planned: (clusterId: string): void => {
       const entry = entries.get(clusterId)

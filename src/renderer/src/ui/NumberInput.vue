@@ -7,7 +7,8 @@ import { useField } from './field-context'
 import { useUiWords } from './words'
 
 const model = defineModel<number>({ required: true })
-defineProps<{ label?: string; min?: number; max?: number; step?: number; unit?: string; disabled?: boolean }>()
+defineProps<{ label?: string; min?: number; max?: number; step?: number; unit?: string; disabled?: boolean; ungrouped?: boolean }>()
+const UNGROUPED = { useGrouping: false }
 const field = useField()
 const words = useUiWords()
 const shown = computed({
@@ -21,6 +22,7 @@ const shown = computed({
 <template>
   <NumberFieldRoot
     :id="field?.id" v-model="shown" class="number q-control" :min="min" :max="max" :step="step ?? 1" :disabled="disabled" :locale="words.locale" :step-snapping="false"
+    :format-options="ungrouped ? UNGROUPED : undefined"
   >
     <NumberFieldInput
       class="input" :aria-label="label" :aria-describedby="field?.describedBy.value" :aria-invalid="field?.invalid.value || undefined"

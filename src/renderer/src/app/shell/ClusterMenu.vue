@@ -7,7 +7,9 @@ import { EllipsisVertical } from 'lucide-vue-next'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import type { Result } from '../../../../core/base'
 import { lineOf, useCommands, useConsole, useFailure, useToasts } from '../../composables'
+import { useSources } from '../../composables/charts/sources'
 import { Button, ConfirmDialog, Dialog, DropdownMenu, Field, TextInput, type MenuEntry } from '../../ui'
+import PrometheusDialog from './PrometheusDialog.vue'
 
 const props = defineProps<{ cluster: ClusterInfo }>()
 const NAME_MAX = 60
@@ -16,7 +18,8 @@ const router = useRouter()
 const client = useConsole()
 const toasts = useToasts()
 const tellFailure = useFailure()
-const asking = ref<'rename' | 'group' | 'delete' | 'detach' | 'stop' | null>(null)
+const asking = ref<'rename' | 'group' | 'delete' | 'detach' | 'stop' | 'prometheus' | null>(null)
+const sources = useSources()
 const newName = ref('')
 const busy = ref(false)
 const error = ref<string | null>(null)
@@ -25,6 +28,7 @@ const entries = computed<MenuEntry[]>(() => [
   { id: 'rename', text: t('shell.menu.rename') },
   { id: 'group', text: t('overview.group.menu') },
   { id: 'mark', text: props.cluster.critical ? t('shell.menu.unmarkCritical') : t('shell.menu.markCritical') },
+  ...(sources.engines.includes(props.cluster.kind) ? [{ id: 'prometheus', text: t('prometheus.menu') }] : []),
   ...(isSandbox.value
     ? [
         { id: props.cluster.paused ? 'start' : 'stop', text: props.cluster.paused ? t('shell.menu.start') : t('shell.menu.stop'), separatorBefore: true },
@@ -95,6 +99,7 @@ const setOpen = (open: boolean): void => { if (!open) asking.value = null }
       <Button variant="primary" :busy="busy" @press="regroup">{{ t('overview.group.save') }}</Button>
     </template>
   </Dialog>
+  <PrometheusDialog v-if="asking === 'prometheus'" :key="cluster.id" :cluster="cluster" @close="asking = null" />
   <ConfirmDialog
     v-if="dangerous" :open="true" :title="t(`shell.${dangerous}.title`, { name: cluster.name })" :description="t(`shell.${dangerous}.text`)" :confirm="t(`shell.${dangerous}.confirm`)"
     :type-name="dangerous === 'delete' || cluster.critical ? cluster.name : undefined" :busy="busy" :error="error" @update:open="setOpen" @confirm="confirmed"

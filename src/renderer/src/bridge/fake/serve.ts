@@ -218,6 +218,8 @@ function systemHandlers(world: World): Some {
     'hosts.used': (_input, sink) => world.watch(sink, () => world.members.slice(-1).flatMap(({ cluster }) => hostsOf(cluster.id, idsOf(cluster), Date.now()))),
     'hosts.watch': (_input, sink) => world.watch(sink, () => WAYS),
     'hosts.questions': (_input, sink) => world.watch(sink, () => []),
+    'metrics.access': () => ok({ token: 'made-up', tokenFile: `${DIRECTORY}/metrics-token`, address: world.settings.metrics && `127.0.0.1:${world.settings.metrics.port}`, failure: null }),
+    'prometheus.watch': (_input, sink) => world.watch(sink, () => ({ sources: [], engines: [] })),
     'system.status': () => ok(status),
     'system.settings': () => ok(world.settings),
     'system.setSettings': (change) => ok((world.settings = Object.assign({}, world.settings, change))),

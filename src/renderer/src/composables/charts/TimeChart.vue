@@ -3,8 +3,9 @@
  * A chart over time. It keeps its scale while it is read (pointer or focus on it); arrow keys move the crosshair, whose
  * values are announced; Enter or a click goes to that moment.
  */
-import { computed, onBeforeUnmount, onMounted, ref, useTemplateRef, watch } from 'vue'
+import { computed, inject, onBeforeUnmount, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { clockText } from './axis'
+import { BORROWED, LENDER } from './borrowed'
 import { bytesOfDataUrl, highestOf, newestPoint, niceCeiling, pointAt, seriesCsv, type ChartMark, type ChartSeries } from './points'
 import { useChart } from './useChart'
 import { useCrosshair } from './useCrosshair'
@@ -36,6 +37,11 @@ const canvas = useTemplateRef<HTMLCanvasElement>('canvas')
 const crosshair = useCrosshair()
 const colours = useThemeTokens(root)
 const reading = ref(false)
+const offered = inject(BORROWED, null)
+/** The stretches in which this chart has points of a Prometheus. */
+const borrowed = computed(() => (offered?.value ?? []).filter(({ fromMs, toMs }) => props.series.some(({ points }) => points.some(({ x, y }) => x >= fromMs && x <= toMs && !Number.isNaN(y)))))
+const timeText = (atMs: number): string =>
+  clockText(atMs, props.locale, props.toMs - props.fromMs) + (borrowed.value.some(({ fromMs, toMs }) => atMs >= fromMs && atMs <= toMs) ? ` · ${LENDER}` : '')
 
 function ceilingNow(): number {
   const highest = highestOf(props.series, props.fromMs, props.toMs)
@@ -56,7 +62,7 @@ const scaleText = computed(() => {
 })
 const chart = useChart(canvas, () => ({
   series: props.series, ...scale.value, colours: colours.value, locale: props.locale, crosshairMs: crosshair.value, momentMs: props.momentMs ?? null,
-  formatValue: props.formatValue, marks: props.marks ?? [], scaleText: props.bare ? scaleText.value : null,
+  formatValue: props.formatValue, marks: props.marks ?? [], borrowed: borrowed.value, scaleText: props.bare ? scaleText.value : null,
 }))
 onMounted(() => chart.update())
 watch([() => props.series, scale, colours, () => props.locale], () => chart.update(), { flush: 'post' })
@@ -77,7 +83,7 @@ const marksText = computed(() => {
 })
 const valueText = computed(() => {
   const at = readAtMs.value ?? scale.value.toMs
-  return `${clockText(at, props.locale)}: ${readings.value.map((one) => `${one.label} ${one.known ? one.text : props.noValueText}`).join(', ')} ${marksText.value}`.trim()
+  return `${timeText(at)}: ${readings.value.map((one) => `${one.label} ${one.known ? one.text : props.noValueText}`).join(', ')} ${marksText.value}`.trim()
 })
 
 function onMove(event: PointerEvent): void {
@@ -111,7 +117,7 @@ defineExpose({
 </script>
 
 <template>
-  <figure ref="root" class="time-chart" :data-label="label">
+  <figure ref="root" class="time-chart" :data-label="label" :data-borrowed="borrowed.length > 0 ? LENDER : undefined">
     <ul v-if="series.length > 1 && !bare" class="legend" aria-hidden="true">
       <li v-for="one of readings" :key="one.id" :style="{ '--colour': colourOf(one, colours) }">
         <i :class="{ dashed: one.dashed }" />{{ one.label }} <b>{{ one.text }}</b>
@@ -125,7 +131,7 @@ defineExpose({
     >
       <canvas ref="canvas" aria-hidden="true" />
       <output v-if="crosshair !== null && (reading || !bare)" class="at" aria-hidden="true">
-        {{ clockText(crosshair, locale) }}<template v-if="series.length === 1"> · <b>{{ readings[0]?.text }}</b></template>
+        {{ timeText(crosshair) }}<template v-if="series.length === 1"> · <b>{{ readings[0]?.text }}</b></template>
         <template v-if="reading && marksText"> · {{ marksText }}</template>
       </output>
     </div>

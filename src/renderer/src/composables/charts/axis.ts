@@ -31,6 +31,7 @@ export function tickText(atMs: number, stepMs: number, locale: string): string {
   return dateFormat(locale, stepMs < MINUTE ? { ...clock, second: '2-digit' } : clock).format(atMs)
 }
 
-export function clockText(atMs: number, locale: string): string {
-  return dateFormat(locale, { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' }).format(atMs)
+/** With the day if the axis spans more than one. */
+export function clockText(atMs: number, locale: string, spanMs = 0): string {
+  return dateFormat(locale, { ...(spanMs > DAY && { month: 'short', day: 'numeric' }), hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' }).format(atMs)
 }

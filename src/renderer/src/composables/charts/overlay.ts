@@ -1,11 +1,15 @@
 /** What is painted over the lines of a chart: marks of events, the moment of the time bar, the crosshair. */
 import type { Chart } from 'chart.js'
+import type { Stretch } from '../../../../contract/prometheus'
+import { LENDER } from './borrowed'
 import type { ChartMark } from './points'
 import type { ChartColours } from './useThemeTokens'
 
 export interface Overlay {
   readonly colours: ChartColours
   readonly marks: readonly ChartMark[]
+  /** These are shaded, and named as the data of Prometheus. */
+  readonly borrowed?: readonly Stretch[]
   /** Where the crosshair stands, and where the time bar does. */
   readonly crosshairMs: number | null
   readonly momentMs: number | null
@@ -14,9 +18,10 @@ export interface Overlay {
 }
 
 const TEXT = { sizePx: 11, gapPx: 4, lettersMin: 10 } as const
+const SHADE_OPACITY = 0.1
 const DASHES = { lost: [], risk: [6, 2], plain: [2, 3] } as const
 
-export function paintOverlay({ scales, chartArea: { top, bottom, left, right }, ctx: context }: Chart<'line'>, { colours, marks, crosshairMs, momentMs, scaleText }: Overlay): void {
+export function paintOverlay({ scales, chartArea: { top, bottom, left, right }, ctx: context }: Chart<'line'>, { colours, marks, borrowed = [], crosshairMs, momentMs, scaleText }: Overlay): void {
   const texts: { readonly text: string; readonly colour: string; readonly from: number; readonly to: number }[] = []
   const placeOf = (atMs: number | null): number => (atMs === null ? undefined : scales['x']?.getPixelForValue(atMs)) ?? -Infinity
   const widthOf = (text: string): number => context.measureText(text).width + 2 * TEXT.gapPx
@@ -32,6 +37,13 @@ export function paintOverlay({ scales, chartArea: { top, bottom, left, right }, 
   }
   context.save()
   Object.assign(context, { font: `${TEXT.sizePx}px ${colours.font}`, textBaseline: 'top', textAlign: 'left' })
+  for (const { fromMs, toMs } of borrowed) {
+    const [from, to] = [Math.max(left, placeOf(fromMs)), Math.min(right, placeOf(toMs))]
+    Object.assign(context, { fillStyle: colours.text, globalAlpha: SHADE_OPACITY })
+    context.fillRect(from, top, Math.max(0, to - from), bottom - top)
+    context.globalAlpha = 1
+    if (to - from >= widthOf(LENDER)) context.fillText(LENDER, to - widthOf(LENDER) + TEXT.gapPx, bottom - TEXT.sizePx - TEXT.gapPx)
+  }
   const placed = marks.map(({ atMs, label, tone = 'plain' }) => ({ label, tone, place: placeOf(atMs) })).filter(({ place }) => place >= left && place <= right).sort((one, other) => one.place - other.place)
   if (scaleText !== null) texts.push({ text: scaleText, colour: colours.text, from: left, to: left + widthOf(scaleText) })
   // A label stands right of its mark, shortened to end before the next label. Only the last one may stand left.

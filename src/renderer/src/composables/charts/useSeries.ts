@@ -1,9 +1,12 @@
-/** Recorded points of some metrics over a stretch of time, read again as time goes on. */
-import { onScopeDispose, shallowRef, toValue, watch, type MaybeRefOrGetter, type Ref } from 'vue'
+/** Recorded points of some metrics over a stretch of time, read again as time goes on. What was not recorded comes later, if the cluster has a Prometheus. */
+import { computed, onScopeDispose, provide, shallowRef, toValue, watch, type MaybeRefOrGetter, type Ref } from 'vue'
 import type { Failure } from '../../../../core/base'
-import type { Metric, SeriesPoints } from '../../../../contract/history'
+import type { Metric, SeriesPoints, SeriesQuery } from '../../../../contract/history'
+import type { Borrowed } from '../../../../contract/prometheus'
 import { useConsole } from '../connection/console'
+import { BORROWED, withBorrowed } from './borrowed'
 import type { TimeRange } from './range'
+import { useSources } from './sources'
 
 const LIMITS = {
   /** About one point for each pixel of a broad chart. */
@@ -19,21 +22,31 @@ const LIMITS = {
 export function useSeries(clusterId: string, metrics: Readonly<Ref<readonly Metric[]>>, range: Readonly<Ref<TimeRange>>, nodeIds: MaybeRefOrGetter<string[] | null> = null, pointsMax = (): number => LIMITS.pointsMax) {
   const client = useConsole()
   const series = shallowRef<readonly SeriesPoints[] | null>(null)
+  const sources = useSources()
+  const borrowed = shallowRef<Borrowed | null>(null)
+  provide(BORROWED, computed(() => borrowed.value?.stretches ?? []))
   const failure = shallowRef<Failure | null>(null)
   let run: AbortController | null = null
   let read: { readonly metrics: readonly Metric[]; readonly spanMs: number; readonly toMs: number } | null = null
 
+  async function borrow(query: SeriesQuery, signal: AbortSignal): Promise<void> {
+    const result = await client.call('prometheus.series', query, { signal })
+    if (signal.aborted) return
+    if (result.ok) borrowed.value = result.value.series.length > 0 ? result.value : null
+    const failed = result.ok ? result.value.failure : result.error
+    // A chart that needed nothing does not tell that Prometheus is well.
+    if (failed !== null || borrowed.value !== null) sources.failures.set(clusterId, failed)
+  }
   async function fetchNow(): Promise<void> {
     run?.abort()
     const mine = (run = new AbortController())
     const { fromMs, toMs } = range.value
     const wanted = metrics.value
     read = { metrics: wanted, spanMs: toMs - fromMs, toMs }
-    const result = await client.call(
-      'history.series',
-      { clusterId, metrics: [...wanted], nodeIds: toValue(nodeIds), fromMs: Math.max(0, Math.round(fromMs)), toMs: Math.round(toMs), pointsMax: pointsMax() },
-      { signal: mine.signal },
-    )
+    const query = { clusterId, metrics: [...wanted], nodeIds: toValue(nodeIds), fromMs: Math.max(0, Math.round(fromMs)), toMs: Math.round(toMs), pointsMax: pointsMax() }
+    const recorded = client.call('history.series', query, { signal: mine.signal })
+    if (sources.of(clusterId) !== null) void borrow(query, mine.signal)
+    const result = await recorded
     if (run !== mine) return
     failure.value = result.ok ? null : result.error
     if (result.ok) series.value = result.value.series
@@ -42,10 +55,15 @@ export function useSeries(clusterId: string, metrics: Readonly<Ref<readonly Metr
     const spanMs = toMs - fromMs
     const fresh = read !== null && read.metrics === wanted && Math.abs(read.spanMs - spanMs) <= spanMs * LIMITS.spanShare
     if (!fresh && read?.metrics !== wanted) series.value = null
+    if (!fresh) borrowed.value = null
     const moved = Math.abs(toMs - (read?.toMs ?? 0))
     if (!fresh || moved >= Math.max(LIMITS.readEveryMsMin, spanMs * LIMITS.readEveryShare)) void fetchNow()
   })
   watch(() => toValue(nodeIds)?.join(), () => void fetchNow(), { immediate: true })
+  watch(() => sources.of(clusterId), () => {
+    borrowed.value = null
+    void fetchNow()
+  })
   onScopeDispose(() => run?.abort())
-  return { series, failure }
+  return { series: computed(() => (borrowed.value === null ? series.value : withBorrowed(series.value ?? [], borrowed.value.series))), failure }
 }

@@ -25,7 +25,7 @@ const { moment, status, failure } = useClusterMoment(() => props.clusterId)
 
 const SPANS_MS = [5 * 60_000, 15 * 60_000, 60 * 60_000] as const
 const spanMs = ref<number>(SPANS_MS[0])
-const range = useTimeRange(spanMs, props.clusterId)
+const range = useTimeRange(spanMs, props.clusterId, false)
 const recorded = useTimeline(props.clusterId, range, computed(() => moments.liveMoment(props.clusterId)), computed(() => time.isLive))
 const members = computed(() => derivation.value?.topology.nodes ?? [])
 const nameOf = (id: string): string => members.value.find((member) => member.id === id)?.name ?? id

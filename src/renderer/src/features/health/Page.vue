@@ -6,6 +6,7 @@ import { useRoute } from 'vue-router'
 import { useClusterMoment, useDerivation, useFailure, useFormat, useTime } from '../../composables'
 import type { ChartMark, ChartSeries } from '../../composables/charts/points'
 import { useMarks } from '../../composables/charts/useMarks'
+import SpanChoice from '../../composables/spans/SpanChoice.vue'
 import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
 import { COMING_ROWS, recentRows, type Percentile } from '../../composables/vitals/rows'
 import { useForecast } from '../../composables/vitals/useForecast'
@@ -75,7 +76,7 @@ const outlook = computed(() => {
     <div class="bar" role="toolbar" :aria-label="t('health.toolbar')">
       <Segmented v-model="percentile" :label="t('health.percentile')" :options="(['p50', 'p99'] as const).map((value) => ({ value, text: value }))" />
       <Segmented v-model="scope" :label="t('health.lines')" :options="(['members', 'whole'] as const).map((value) => ({ value, text: t(`health.${value}`) }))" />
-      <Segmented v-model="spanMs" :label="t('page.range')" :options="SPANS_MIN.map((minutes) => ({ value: minutes * 60_000, text: t(`page.spans.${minutes}`) }))" />
+      <SpanChoice v-model="spanMs" :cluster-id="clusterId" />
       <Button v-if="members.length > LIMITS.columnsMax" size="s" @press="turns += 1">{{ t('health.nextMembers', { from: firstColumn + 1, to: firstColumn + columns.length, count: members.length }) }}</Button>
       <p class="legend" aria-hidden="true"><span v-for="kind of ['leader', 'risk', 'plain', 'silent']" :key="kind"><i :class="kind" />{{ t(`health.legend.${kind}`) }}</span></p>
     </div>

@@ -6,6 +6,7 @@ import { useClusterMoment, useDerivation, useFailure } from '../../composables'
 import { niceCeiling } from '../../composables/charts/points'
 import { provideCrosshair } from '../../composables/charts/useCrosshair'
 import { useSeries } from '../../composables/charts/useSeries'
+import SpanChoice from '../../composables/spans/SpanChoice.vue'
 import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
 import { FailureNotice, LoadingState, Segmented } from '../../ui'
 import FollowersView from './FollowersView.vue'
@@ -43,7 +44,7 @@ const units = computed(() => (['entries', 'bytes', 'seconds'] as const).map((val
     <LoadingState v-if="!derivation && status === 'loading'" />
     <component :is="view" v-else :cluster-id="clusterId" :charts="charts">
       <Segmented v-model="unit" :label="t('replication.unit')" :options="units" />
-      <Segmented v-model="spanMs" :label="t('page.range')" :options="SPANS_MIN.map((minutes) => ({ value: minutes * 60_000, text: t(`page.spans.${minutes}`) }))" />
+      <SpanChoice v-model="spanMs" :cluster-id="clusterId" />
     </component>
   </div>
 </template>

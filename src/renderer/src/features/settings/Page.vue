@@ -6,6 +6,7 @@ import { NODE_FILE, UPDATES_URL, type Settings } from '../../../../contract/syst
 import { useFormat, useSystem, useToasts } from '../../composables'
 import BrowserPermission from '../../composables/incidents/BrowserPermission.vue'
 import { CopyButton, AgeText, Field, LoadingState, NumberInput, Panel, Segmented, Select, Switch } from '../../ui'
+import MetricsPanel from './MetricsPanel.vue'
 import TextSetting from './TextSetting.vue'
 
 const { t } = useI18n()
@@ -54,6 +55,7 @@ const status = computed(() => system.status)
         <Field inline :label="t('settings.resume')" :hint="t('settings.resumeHint')"><Switch v-model="resume" /></Field>
       </div>
     </Panel>
+    <MetricsPanel />
     <Panel :heading="t('settings.sources')">
       <div class="fields">
         <TextSetting v-model="updatesUrl" :label="t('settings.updatesUrl.label')" :hint="t('settings.updatesUrl.hint')" :rule="t('settings.updatesUrl.rule')" :pattern="UPDATES_URL" />

@@ -14,9 +14,10 @@ import options from './options'
 import pages from './pages'
 import routes from './routes'
 import probe from './probe'
+import prometheus from './prometheus'
 import screens from './screens'
 import shell from './shell'
 import simulator from './simulator'
 import vitals from './vitals'
 
-export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, conflicts, failures, many, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }
+export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, conflicts, failures, many, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }

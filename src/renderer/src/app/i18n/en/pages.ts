@@ -1,6 +1,6 @@
 export default {
   page: {
-    range: 'Time shown', spans: { 5: '5 min', 15: '15 min', 60: '1 h', 360: '6 h', 1440: '24 h' }, retry: 'Try again', cancel: 'Cancel', loading: 'Loading…',
+    range: 'Time shown', spans: { 5: '5 min', 15: '15 min', 60: '1 h', 360: '6 h', 1440: '24 h', 10080: '7 d', 43200: '30 d', 129600: '90 d' }, retry: 'Try again', cancel: 'Cancel', loading: 'Loading…',
     nothingHeard: 'No member has answered yet', nothingHeardHint: 'Its members appear here as soon as one of them answers.',
     momentUnavailable: 'This moment cannot be shown', noValue: 'not measured', exportPng: 'Save as a picture: {what}', exportCsv: 'Save as CSV: {what}', saveFailed: 'The file was not saved',
   },

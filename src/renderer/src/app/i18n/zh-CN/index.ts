@@ -12,10 +12,11 @@ import options from './options'
 import pages from './pages'
 import routes from './routes'
 import probe from './probe'
+import prometheus from './prometheus'
 import screens from './screens'
 import shell from './shell'
 import simulator from './simulator'
 import ui from './ui'
 import vitals from './vitals'
 
-export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, conflicts, failures, many, sentences: CHINESE.sentences }
+export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, conflicts, failures, many, sentences: CHINESE.sentences }

@@ -3,7 +3,7 @@ import type { Translated } from '../../../ui'
 
 export default {
   page: {
-    range: '显示的时间范围', spans: { 5: '5 分钟', 15: '15 分钟', 60: '1 小时', 360: '6 小时', 1440: '24 小时' }, retry: '重试', cancel: '取消', loading: '正在加载…',
+    range: '显示的时间范围', spans: { 5: '5 分钟', 15: '15 分钟', 60: '1 小时', 360: '6 小时', 1440: '24 小时', 10080: '7 天', 43200: '30 天', 129600: '90 天' }, retry: '重试', cancel: '取消', loading: '正在加载…',
     nothingHeard: '尚未收到该集群的任何消息', nothingHeardHint: '只要有一个成员应答，成员就会显示在这里。',
     momentUnavailable: '无法显示这一时刻', noValue: '未测量', exportPng: '保存为图片：{what}', exportCsv: '保存为 CSV：{what}', saveFailed: '文件未能保存',
   },

@@ -1,0 +1,135 @@
+/** The metrics of Quorate, as a table. What is unknown or stale is left out. Pure. */
+import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
+import type { AlertState } from '../../../contract/health'
+import { isUnknown, knownOr, VITAL_NAMES, type Measured, type NodeObservation, type VitalName } from '../../../core/observation'
+import { asOf, WORST_FIRST, type ClusterDerivation, type FollowerLag, type GroupBrief, type GroupDerivation, type GroupTotals } from '../../../core/observe'
+import type { Family, Labels, Line } from './text'
+
+export interface Scraped {
+  readonly info: ClusterInfo
+  /** Null if nothing was derived yet. */
+  readonly view: ClusterView | null
+  readonly alerts: readonly AlertState[]
+}
+
+/** Groups of one cluster that get series of their own, the worst first. The others are only counted. */
+export const GROUPS_MAX = 10
+
+type Value = Line[1]
+type Group = Pick<GroupDerivation, 'groupId' | 'leader' | 'fence' | 'margin' | 'positions' | 'lag'> & Pick<ClusterDerivation, 'state'>
+
+interface Cluster extends Pick<Scraped, 'info' | 'alerts'> {
+  readonly state: ClusterDerivation['state']
+  /** Null while the console knows nothing of the present. */
+  readonly now: ClusterDerivation | null
+  readonly groups: readonly Group[]
+  /** By id: the members that were asked lately. */
+  readonly asked: ReadonlyMap<string, NodeObservation>
+  readonly staleAfterMs: number
+}
+
+function clusterOf({ info, view, alerts }: Scraped, nowMs: number): Cluster {
+  const derivation = view && asOf(view.derivation, nowMs, view.thresholds)
+  const now = derivation?.state === 'behind' ? null : derivation
+  const staleAfterMs = view?.thresholds.staleAfterMs ?? 0
+  const asked = now === null ? [] : (view?.moment.observations ?? []).filter(({ atMs }) => nowMs - atMs <= staleAfterMs)
+  const withPositions = (brief: GroupBrief): Group =>
+    ({ ...brief, positions: asked.flatMap(({ nodeId, name, groups }) => groups.filter(({ groupId }) => groupId === brief.groupId).map(({ log }) => ({ nodeId, name, ...log }))) })
+  const groups = now === null ? [] : now.totals === undefined ? [{ ...now, groupId: '' }] : now.groups.slice(0, GROUPS_MAX).map(withPositions)
+  return { info, alerts, state: derivation?.state ?? 'unknown', now, groups, asked: new Map(asked.map((each) => [each.nodeId, each])), staleAfterMs }
+}
+
+const memberLabels = ({ nodeId, name }: Pick<NodeObservation, 'nodeId' | 'name'>): Labels => ({ member: name, member_id: nodeId })
+const answers = ({ asked }: Cluster, nodeId: string): boolean => asked.get(nodeId)?.reachability === 'ok'
+const inSeconds = (ms: Measured<number> | undefined): Value => (typeof ms === 'number' ? ms / 1_000 : null)
+const oneOf = (label: string, all: readonly string[], chosen: string): Line[] => all.map((each) => [{ [label]: each }, each === chosen])
+const under = (labels: Labels, lines: readonly Line[]): Line[] => lines.map(([own, value]) => [{ ...labels, ...own }, value])
+const isHeard = ({ state }: Pick<Cluster, 'state'>): boolean => state === 'quorate' || state === 'at-risk' || state === 'no-quorum'
+
+type Read = (cluster: Cluster) => readonly Line[]
+
+const ofCluster = (read: (now: ClusterDerivation) => Value): Read => ({ now }) => (now === null ? [] : [[{}, read(now)]])
+const ofGroups = (read: (group: Group, cluster: Cluster) => readonly Line[]): Read => (cluster) => cluster.groups.flatMap((group) => under({ group: group.groupId }, read(group, cluster)))
+const ofMembers = (read: (said: NodeObservation) => Value): Read => ({ asked }) =>
+  [...asked.values()].flatMap((said): Line[] => (said.reachability === 'ok' ? [[memberLabels(said), read(said)]] : []))
+
+const ofShares = (read: (share: GroupTotals['members'][number]) => Value): Read => (cluster) => ofMembers(({ nodeId }) => {
+  const share = cluster.now?.totals?.members.find((each) => each.nodeId === nodeId)
+  return share && read(share)
+})(cluster)
+
+/** Of a silent follower its leader repeats what it knew last. */
+const ofLag = (read: (lag: FollowerLag) => Value): Read => ofGroups(({ lag }, cluster) =>
+  lag.filter(({ by, silentForMs }) => answers(cluster, by) && knownOr(silentForMs, 0) <= cluster.staleAfterMs).map((each) => [{ ...memberLabels(each), stage: each.stage }, read(each)]))
+
+const ofPositions = (unit: 'entries' | 'bytes'): Read => ofGroups(({ positions }, cluster) => positions.filter(({ nodeId }) => answers(cluster, nodeId)).flatMap((each) =>
+  (['last', 'persisted', 'committed', 'applied'] as const).map((stage): Line => {
+    const position = each[stage]
+    return [{ ...memberLabels(each), stage }, isUnknown(position) || position.unit !== unit ? null : position.value]
+  })))
+
+function alertLines({ alerts }: Cluster): Line[] {
+  const firing = alerts.filter(({ phase }) => phase === 'firing')
+  return firing.map(({ code, severity }) => [{ rule: code, severity }, firing.filter((each) => each.code === code && each.severity === severity).length])
+}
+
+/** A name that ends in `_seconds` is of a vital in milliseconds. */
+const OF_VITALS: Readonly<Record<VitalName, readonly [name: string, help: string]>> = {
+  'flush-p50-ms': ['flush_p50_seconds', 'The median time of its recent flushes.'],
+  'flush-p99-ms': ['flush_p99_seconds', 'The 99th percentile of its recent flushes.'],
+  'flush-sustained-ms': ['flush_sustained_seconds', 'What most of its flushes have taken for seconds on end.'],
+  'commit-p50-ms': ['commit_p50_seconds', 'The median time of its recent commits.'],
+  'commit-p99-ms': ['commit_p99_seconds', 'The 99th percentile of its recent commits.'],
+  'requests-per-second': ['requests_per_second', 'Requests of clients.'],
+  'proposals-pending': ['proposals_pending', 'Proposals that wait for their commit.'],
+  'proposals-failed-per-second': ['proposals_failed_per_second', 'Proposals that failed.'],
+  'leader-changes-per-hour': ['leader_changes_per_hour', 'Changes of the leader that it saw in the last hour.'],
+  'memory-bytes': ['memory_bytes', 'The memory that its process uses.'],
+  'open-files': ['open_files', 'The files that its process has open.'],
+  'clock-offset-ms': ['clock_offset_seconds', 'How far its clock is at least ahead of that of the console; negative if behind.'],
+  'certificate-ends-at': ['certificate_end_timestamp_seconds', 'When its certificate expires.'],
+  'snapshot-taken-at': ['snapshot_timestamp_seconds', 'When it took its last snapshot.'],
+}
+
+const TABLE: readonly (readonly [name: string, help: string, read: Read])[] = [
+  ['cluster_info', 'A cluster of this console.', ({ info }) => [[{ cluster_id: info.id, kind: info.kind, engine: info.engine }, 1]]],
+  ['cluster_state', '1 for the state that the cluster is in.', ({ state }) => oneOf('state', WORST_FIRST, state)],
+  ['cluster_need', '1 for the attention that the cluster needs.', ({ now }) => (now === null ? [] : oneOf('need', ['needs-you', 'watch', 'well'], now.need))],
+  ['cluster_has_quorum', '1 if the cluster has a quorum, 0 if it has lost it. Of several groups the worst counts.', ofCluster((now) => (isHeard(now) ? now.state !== 'no-quorum' : null))],
+  ['cluster_can_lose_members', 'How many more voters may fail before writes stop; negative if they have. Of several groups the worst counts.', ofCluster(({ margin }) => margin.canLose)],
+  ['cluster_groups', 'How many groups of each kind the cluster has, if it has several.', ({ now }) => now?.totals?.kinds.map(({ kind, total }) => [{ kind }, total]) ?? []],
+  ['cluster_ailing_groups', 'How many groups are in each condition. A group can be in several.', ({ now }) => Object.entries(now?.totals?.conditions ?? {}).map(([condition, count]) => [{ condition }, count])],
+  ['cluster_alerts_firing', 'How many alerts of a rule fire, silenced ones included.', alertLines],
+  ['group_can_lose_members', 'How many more voters of the group may fail before its writes stop.', ofGroups(({ margin }) => [[{}, margin.canLose]])],
+  ['group_voters', 'How many members vote.', ofGroups(({ margin }) => [[{}, margin.voters || null]])],
+  ['group_voters_agreeing', 'How many voters answer, and agree on the leader and the epoch.', ofGroups((group) => [[{}, isHeard(group) ? group.margin.agreeing : null]])],
+  ['group_voters_needed', 'How many voters a decision takes.', ofGroups(({ margin }) => [[{}, margin.voters > 0 ? margin.needed : null]])],
+  ['group_epoch', 'The term, timeline or epoch of the group.', ofGroups(({ fence }, cluster) => [[{}, isUnknown(fence) || !answers(cluster, fence.by) ? null : fence.value.value]])],
+  ['member_up', '1 if the member answered when it was asked last, else 0.', ({ asked }) => [...asked.values()].map((said) => [memberLabels(said), said.reachability === 'ok'])],
+  ['member_info', 'A member that answers, and its version.', ({ asked }) =>
+    [...asked.values()].filter(({ reachability }) => reachability === 'ok').map((said) => [{ ...memberLabels(said), version: knownOr(said.version, '') }, 1])],
+  ['member_leads', '1 for the member that a quorum follows, 0 for the other members that answer.', ofGroups(({ leader, positions }, cluster) =>
+    (isUnknown(leader) ? [] : positions.filter(({ nodeId }) => answers(cluster, nodeId)).map((each) => [memberLabels(each), each.nodeId === leader.value])))],
+  ['member_leading_groups', 'How many groups it leads, if the cluster has several.', ofShares(({ leads }) => leads)],
+  ['member_needed_by_groups', 'How many groups would stop, or stay stopped, without it.', ofShares(({ neededBy }) => neededBy)],
+  ['member_position_entries', 'How far its log reaches, by its own word.', ofPositions('entries')],
+  ['member_position_bytes', 'How far its log reaches, by its own word.', ofPositions('bytes')],
+  ['member_lag_entries', 'How far it is behind.', ofLag(({ entries }) => entries)],
+  ['member_lag_bytes', 'How far it is behind.', ofLag(({ bytes }) => bytes)],
+  ['member_lag_seconds', 'How far it is behind.', ofLag(({ seconds }) => seconds)],
+  ['member_answer_seconds', 'How long its last answer took.', ofMembers(({ rttMs }) => inSeconds(rttMs))],
+  ['member_storage_bytes', 'The size of its data.', ofMembers(({ storage }) => storage.usedBytes)],
+  ['member_storage_quota_bytes', 'The size that its data may reach.', ofMembers(({ storage }) => storage.quotaBytes)],
+  ...VITAL_NAMES.map((vital) => {
+    const [name, help] = OF_VITALS[vital]
+    return [`member_${name}`, help, ofMembers(({ vitals }) => (name.endsWith('_seconds') ? inSeconds(vitals?.[vital]) : vitals?.[vital]))] as const
+  }),
+]
+
+export function familiesOf(scraped: readonly Scraped[], version: string, nowMs: number): readonly Family[] {
+  const clusters = scraped.map((each) => clusterOf(each, nowMs))
+  return [
+    { name: 'quorate_build_info', help: 'The version of Quorate.', lines: [[{ version }, 1]] },
+    ...TABLE.map(([name, help, read]) => ({ name: `quorate_${name}`, help, lines: clusters.flatMap((cluster) => under({ cluster: cluster.info.name }, read(cluster))) })),
+  ]
+}

@@ -1,0 +1,1 @@
+export { asksForMetrics, Metrics } from './metrics'

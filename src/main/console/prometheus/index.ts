@@ -1,0 +1,1 @@
+export { Prometheus, sourcesSchema } from './prometheus'

@@ -1,0 +1,2 @@
+export { guardRequests, newToken, sameToken, type Verdict } from './guard'
+export { listen, type Listening } from './server'
