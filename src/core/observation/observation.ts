@@ -50,9 +50,9 @@ export const isDown = (reachability: Reachability | undefined): boolean =>
 
 export type Role = 'leader' | 'follower' | 'candidate' | 'learner' | 'observer' | 'witness' | 'primary' | 'standby' | 'replica'
 
-/** What orders reigns. Values compare within one kind and one lineage only. */
+/** What orders reigns. Values compare within one kind and one lineage only. A `writer` orders nothing: it is the number of the server that wrote last. */
 export interface Fence {
-  readonly kind: 'raft-term' | 'ballot' | 'view' | 'pg-timeline' | 'redis-epoch' | 'zab-epoch' | 'leader-epoch' | 'configuration'
+  readonly kind: 'raft-term' | 'ballot' | 'view' | 'pg-timeline' | 'redis-epoch' | 'zab-epoch' | 'leader-epoch' | 'configuration' | 'writer'
   readonly value: bigint
   /** How the protocol itself writes it, where that is not the bare number: a ballot as `7.n2`. */
   readonly label?: string
@@ -66,11 +66,13 @@ export interface Position {
   readonly value: bigint
   /** How the engine writes it, where that is not the bare number. `lsn`: both halves of its 64 bits in hexadecimal, as `5/8A3F21C8`. */
   readonly notation?: 'lsn'
+  /** If the log is several streams that are counted apart: the count of each, and how the engine writes them all. `value` is their sum. */
+  readonly streams?: { readonly counts: Readonly<Record<string, bigint>>; readonly label: string }
 }
 
 /** As the engine itself writes it. */
-export const positionLabel = ({ value, notation }: Position): string =>
-  (notation === 'lsn' ? `${(value >> 32n).toString(16)}/${BigInt.asUintN(32, value).toString(16)}`.toUpperCase() : value.toString())
+export const positionLabel = ({ value, notation, streams }: Position): string =>
+  (notation === 'lsn' ? `${(value >> 32n).toString(16)}/${BigInt.asUintN(32, value).toString(16)}`.toUpperCase() : (streams?.label ?? value.toString()))
 
 export interface MemberClaim {
   readonly id: string
@@ -157,9 +159,10 @@ export type RefillStep = 'others' | 'view' | 'checkpoint'
 
 /**
  * By which rule a group decides: by more than half of the voters; by so large a part of them that a third may lie; by the leader alone, whose place any other
- * member can take; by all voters; or, where nobody leads, by as many as a read and a write have to reach.
+ * member can take; by all voters; or, where nobody leads, by as many as a read and a write have to reach. By 'last-view' nobody leads either: every
+ * member of a view takes writes, and the next view needs more than half of the last one.
  */
-export type QuorumRule = 'majority' | 'byzantine' | 'primary' | 'all' | { readonly read: number; readonly write: number }
+export type QuorumRule = 'majority' | 'byzantine' | 'primary' | 'all' | 'last-view' | { readonly read: number; readonly write: number }
 
 /** How entries travel if every member has to hold them: from the first member to all others, or from each member to the next. */
 export type Route = 'star' | 'line'
@@ -225,6 +228,13 @@ export interface GroupObservation {
   readonly waitsFor?: Confirmation
   /** Left out if the engine has no slots. */
   readonly slots?: readonly SlotObservation[]
+  /** By the rule 'primary', said by a standby: how old the write is that it applies now. Left out if it is idle or does not tell. */
+  readonly behindSeconds?: number
+  /**
+   * By the rule 'last-view': how many members the view of `fence` has, and how many of them only vote and cannot be asked. Left out, with an unknown
+   * fence, by a member that is in no view. A member's own backlog stands in `peers`, under its own id.
+   */
+  readonly view?: { readonly size: number; readonly arbiters: number }
   /** With a route, the voters of `members` are the configuration, in its order. A member that is left out or joins has the role `learner`. */
   readonly route?: Route
   /** This group holds no data: it decides who belongs to the other group of the cluster. */

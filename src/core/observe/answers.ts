@@ -13,6 +13,7 @@ import { beginningsOf, reignKey, type Beginnings } from './since'
 import { conflictsIn, storeNews, strandedUpdates, tooFewFor, whoTakesWrites } from './store'
 import { nameOf, type Survey, type Voice } from './survey'
 import type { HealthIssue, IssueCode, MemberState, Need, QuorumMargin, Sentence } from './types'
+import { viewInWords, whyViewStopped, writesIn } from './view-words'
 
 /** After this long a time of day no longer tells which day is meant. */
 const TIME_OF_DAY_MS_MAX = 12 * 3_600_000
@@ -59,6 +60,7 @@ function whoLeads(survey: Survey, { reigns }: Beginnings): Sentence {
   const { reign, nowMs, lineup, rule } = survey
   if (lineup !== null) return whoStandsWhere(lineup)
   if (typeof rule === 'object') return whoTakesWrites(survey, rule)
+  if (survey.view !== null) return sentence('leads.view', fenceParameters(survey.view.fence))
   if (reign === null || reign.leaderId === null) return sentence('leads.nobody')
   const words = { leader: nameOf(survey, reign.leaderId), ...fenceParameters(reign.fence) }
   if (isUnknown(reign.fence)) return sentence('leads.unfenced', words)
@@ -99,6 +101,7 @@ function troubleOf(findings: Findings): Sentence | null {
   if (survey.lineup !== null) return lineupTrouble(survey, survey.lineup)
   const apart = survey.voters.filter(({ id }) => survey.reign?.agreeing.has(id) !== true)
   if (apart.length === 0) return margin.faulty > 0 ? about('trouble.misbehaves', accusedIn(survey)) : null
+  if (survey.view !== null) return about('trouble.out-of-view', apart)
   if (apart.every(({ id }) => survey.mute.has(id))) return about('trouble.mute', apart)
   const refill = apart[0]?.group?.refill
   return refill !== undefined && apart.every(({ group }) => group?.refill !== undefined) ? about('trouble.refill', apart, { waitsKey: `refill.${refill}` }) : about('trouble.disagrees', apart)
@@ -115,6 +118,7 @@ function marginInWords({ survey, margin }: Findings, trouble: Sentence | null): 
   const canLose = margin.canLose ?? 0
   if (survey.lineup !== null) return [...asSentence(trouble), smallerMargin(survey, canLose)]
   if (trouble !== null) return [sentence(canLose > 0 ? 'margin.more' : 'margin.none', { ...trouble.parameters, troubleKey: trouble.key, canLose })]
+  if (survey.view !== null) return viewInWords(survey.view, canLose)
   if (survey.rule === 'primary') return standbysInWords(survey, canLose)
   if (typeof survey.rule === 'object') return [sentence(canLose > 0 ? 'margin.store.whole' : 'margin.store.small', { voters, canLose })]
   return [sentence(canLose > 0 ? 'margin.whole' : voters === 1 ? 'margin.single' : 'margin.small', { agreeing, voters, canLose })]
@@ -148,11 +152,12 @@ function withQuorum(findings: Findings, beginnings: Beginnings): Sentence {
   if (alarm !== undefined) return inOrder(sentence('writes.stopped'), leads, sentence(`writes.alarm.${alarm.code.toLowerCase()}`, { alarm: alarm.code }))
   const refusal = findings.issues.find((issue) => issue.stopsWrites)
   if (refusal !== undefined) return inOrder(sentence('writes.stopped'), leads, refusal.sentence)
-  return inOrder(sentence('writes.go-on'), leads, ...whatIsWrong(findings))
+  return inOrder(writesIn(survey), leads, ...whatIsWrong(findings))
 }
 
 function whyStopped({ survey, margin: { answering, voters } }: Findings): Sentence {
   if (survey.lineup !== null) return whyWritesWait(survey).sentence
+  if (survey.rule === 'last-view') return whyViewStopped(survey).sentence
   if (survey.rule === 'primary') return whyPrimaryStopped(survey).sentence
   return typeof survey.rule === 'object' ? tooFewFor(survey, survey.rule) : sentence(lacksMajority(survey) ? 'leads.too-few' : 'leads.undecided', { answering, voters })
 }

@@ -1,7 +1,7 @@
 import { isUnknown } from '../observation'
 import { leaderText, membersText } from './matrix'
 import type { Survey } from './survey'
-import { fenceLabel, fenceText, nameOf } from './survey'
+import { fenceLabel, fenceText, isOrdered, nameOf } from './survey'
 import type { Disagreement } from './types'
 
 type Views = Map<string, string[]>
@@ -19,7 +19,7 @@ const asDisagreement = (about: Disagreement['about'], views: Views): Disagreemen
 function leadersInOneReign(survey: Survey): Disagreement[] {
   const reigns = new Map<string, Views>()
   for (const { id, group } of survey.voices) {
-    if (group === null || isUnknown(group.fence) || typeof group.leaderId !== 'string') continue
+    if (group === null || isUnknown(group.fence) || !isOrdered(group.fence) || typeof group.leaderId !== 'string') continue
     const reign = fenceText(group.fence)
     const views: Views = reigns.get(reign) ?? new Map<string, string[]>()
     tell(views, nameOf(survey, group.leaderId), id)
@@ -40,7 +40,7 @@ export function disagreementsOf(survey: Survey): Disagreement[] {
     if (!isUnknown(word)) tell(leader, word, id)
     const list = membersText(survey, group)
     if (!isUnknown(list)) tell(members, list, id)
-    if (isUnknown(group.fence) || group.followsUnnamed === true) continue
+    if (isUnknown(group.fence) || !isOrdered(group.fence) || group.followsUnnamed === true) continue
     const views: Views = fences.get(group.fence.kind) ?? new Map<string, string[]>()
     tell(views, fenceLabel(group.fence), id)
     fences.set(group.fence.kind, views)

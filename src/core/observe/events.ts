@@ -10,8 +10,9 @@ import { fenceParameters, listed, lossInWords, sentence } from './sentence'
 import { reignKey } from './since'
 import { conflictsIn, tooFewFor } from './store'
 import type { Lineup, Survey } from './survey'
-import { authoritativeMembers, compareFences, fenceLabel, fenceText, leads, mainGroup, nameOf, surveyOf } from './survey'
+import { authoritativeMembers, compareFences, fenceLabel, fenceText, isOrdered, leads, mainGroup, nameOf, surveyOf } from './survey'
 import type { ClusterEvent, Sentence, Severity, Thresholds } from './types'
+import { whyViewStopped } from './view-words'
 
 export interface Pair {
   readonly before: Survey
@@ -30,7 +31,8 @@ function namedReigns(survey: Survey): Map<string, { leaderId: string; fence: Fen
   for (const { observation } of survey.voices) {
     const group = observation?.reachability === 'ok' ? mainGroup(observation) : null
     if (group === null || isUnknown(group.fence) || typeof group.leaderId !== 'string') continue
-    named.set(reignKey(group.leaderId, group.fence), { leaderId: group.leaderId, fence: group.fence })
+    // Where fences tell no order, only a member's own word tells that it leads.
+    if (isOrdered(group.fence) || leads(group)) named.set(reignKey(group.leaderId, group.fence), { leaderId: group.leaderId, fence: group.fence })
   }
   return named
 }
@@ -77,12 +79,12 @@ function reignEvents({ before, after, earlier }: Pair): Draft[] {
   const named = namedReigns(before)
   // A reign is new when nobody named it before. Where no member told its fence before, new cannot be told from newly heard.
   for (const [text, { leaderId, fence }] of namedReigns(after)) {
-    if (known === null || named.has(text) || earlier?.reigns.has(text) === true || (compareFences(fence, known) ?? -1) < 0) continue
-    drafts.push(draft('leader-elected', 'info', sentence(after.rule === 'byzantine' ? 'event.primary-named' : 'event.leader-elected', { leader: nameOf(after, leaderId), ...fenceParameters(fence) }), leaderId))
+    if (known === null || named.has(text) || earlier?.reigns.has(text) === true || (isOrdered(fence) && (compareFences(fence, known) ?? -1) < 0)) continue
+    drafts.push(draft('leader-elected', 'info', sentence(!isOrdered(fence) ? 'event.took-over' : after.rule === 'byzantine' ? 'event.primary-named' : 'event.leader-elected', { leader: nameOf(after, leaderId), ...fenceParameters(fence) }), leaderId))
   }
   const lost = before.quorum && before.reign !== null && !after.quorum ? before.reign : null
   if (lost !== null && lost.leaderId !== null && stateOf(after, NOTHING_EARLIER) !== 'unknown') {
-    drafts.unshift(draft('leader-lost', 'warning', sentence('event.leader-lost', { leader: nameOf(before, lost.leaderId), ...fenceParameters(lost.fence) }), lost.leaderId))
+    drafts.unshift(draft('leader-lost', 'warning', sentence(isUnknown(lost.fence) || isOrdered(lost.fence) ? 'event.leader-lost' : 'event.gave-up', { leader: nameOf(before, lost.leaderId), ...fenceParameters(lost.fence) }), lost.leaderId))
   }
   return drafts
 }
@@ -162,6 +164,7 @@ function memberEvents({ before, after }: Pair): Draft[] {
 
 function quorumLost(survey: Survey, counts: Sentence['parameters']): Sentence {
   if (survey.lineup !== null) return whyWritesWait(survey).sentence
+  if (survey.rule === 'last-view') return whyViewStopped(survey).sentence
   return typeof survey.rule === 'object' ? tooFewFor(survey, survey.rule) : sentence('event.quorum-lost', counts)
 }
 

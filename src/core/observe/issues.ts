@@ -13,6 +13,7 @@ import type { Survey, Voice } from './survey'
 import { nameOf } from './survey'
 import { figure } from './topology'
 import type { ClusterState, Disagreement, FollowerLag, HealthIssue, QuorumMargin, TopologyLink } from './types'
+import { splitViews, whyViewStopped } from './view-words'
 
 export interface IssueInput {
   readonly survey: Survey
@@ -108,6 +109,7 @@ function outageOf(survey: Survey, counts: HealthIssue['sentence']['parameters'])
   const { lineup, rule } = survey
   if (lineup !== null) return { code: lacksMajority(survey) || lineup.members[0]?.answering === true ? 'quorum-lost' : 'no-leader', ...whyWritesWait(survey) }
   if (rule === 'primary') return whyPrimaryStopped(survey)
+  if (rule === 'last-view') return whyViewStopped(survey)
   if (typeof rule === 'object') return { code: 'quorum-lost', sentence: tooFewFor(survey, rule), cause: 'cause.several-down', advice: 'advice.restore-members' }
   return lacksMajority(survey)
     ? { code: 'quorum-lost', sentence: sentence('issue.quorum-lost', counts), cause: 'cause.majority-down', advice: 'advice.restore-majority' }
@@ -132,7 +134,7 @@ function quorumIssues({ survey, state, margin, disagreements }: IssueInput): Hea
   return [{
     key: 'quorum-at-risk', code: 'quorum-at-risk', severity: 'warning', clusterId, by,
     sentence: survey.lineup === null ? sentence('issue.quorum-at-risk', counts) : smallerMargin(survey, 0),
-    cause: typeof survey.rule === 'object' ? 'cause.several-down' : 'cause.members-missing', advice: 'advice.restore-members', measure,
+    cause: typeof survey.rule === 'object' || survey.view !== null ? 'cause.several-down' : 'cause.members-missing', advice: 'advice.restore-members', measure,
   }]
 }
 
@@ -229,8 +231,8 @@ function misbehaviour({ survey }: IssueInput): HealthIssue[] {
   })
 }
 
-const OF_GROUPS = [dataLost, quorumIssues, primaryIssues, disagreementIssues, lowAvailability, replicationLag]
-const ALL = [dataLost, nodeFailed, memberDamaged, quorumIssues, primaryIssues, disagreementIssues, linkFailed, lowAvailability, highLatency, replicationLag, misbehaviour, clusterAlarms, engineAlarms, engineIssues]
+const OF_GROUPS = [dataLost, quorumIssues, splitViews, primaryIssues, disagreementIssues, lowAvailability, replicationLag]
+const ALL = [dataLost, nodeFailed, memberDamaged, quorumIssues, splitViews, primaryIssues, disagreementIssues, linkFailed, lowAvailability, highLatency, replicationLag, misbehaviour, clusterAlarms, engineAlarms, engineIssues]
 
 /** Finds the issues of the members and links, of one group, or of both. A cluster that was stopped on purpose has none. */
 export function issuesOf(input: IssueInput, about: 'members' | 'group' | 'both'): HealthIssue[] {

@@ -20,12 +20,17 @@ export interface LagReading {
   readonly distance: number | null
 }
 
+const beyond = (count: bigint, other: bigint): bigint => (count > other ? count - other : 0n)
+
 /** `ahead` minus `behind`; unknown unless both are known and counted alike. A negative difference means the answers were taken at different moments: 0. */
 export function distanceBetween(ahead: Measured<Position>, behind: Measured<Position>): Measured<Position> {
   if (isUnknown(ahead)) return ahead
   if (isUnknown(behind)) return behind
   if (ahead.unit !== behind.unit || ahead.lineage !== behind.lineage) return unknown('not-supported')
-  return { ...ahead, value: ahead.value > behind.value ? ahead.value - behind.value : 0n }
+  const { streams, ...counted } = ahead
+  if (streams === undefined) return { ...counted, value: beyond(ahead.value, behind.value) }
+  // A lead in one stream makes up for no lag in another.
+  return { ...counted, value: Object.entries(streams.counts).reduce((sum, [id, count]) => sum + beyond(count, behind.streams?.counts[id] ?? 0n), 0n) }
 }
 
 /** The agreed leader where it answers, else the member that says it leads in the highest fence. */
@@ -67,7 +72,7 @@ function compared(voice: Voice, leader: Voice & { group: GroupObservation; obser
   return {
     voice, by: leader.id, atMs: Math.min(leader.observation.atMs, voice.observation?.atMs ?? leader.observation.atMs),
     stage: useApplied ? 'applied' : 'written', basis: 'self-report-difference',
-    entries: count('entries'), bytes: count('bytes'), seconds: unknown('not-reported'),
+    entries: count('entries'), bytes: count('bytes'), seconds: voice.group?.behindSeconds ?? unknown('not-reported'),
     silentForMs: unknown('not-reported'), flow: unknown('not-reported'), distance: distanceOf(count('entries'), count('bytes')),
   }
 }
@@ -81,6 +86,7 @@ export function lagReadings(survey: Survey): LagReading[] {
   const { lineup, rule, voices } = survey
   if (lineup !== null) return holdersIn(survey).flatMap((voice) => toldBy(senderOf(lineup, voice), voice))
   if (typeof rule === 'object') return voices.flatMap((voice) => voices.flatMap((sender) => toldBy(sender, voice)).sort((one, other) => (other.distance ?? -1) - (one.distance ?? -1)).slice(0, 1))
+  if (rule === 'last-view') return voices.flatMap((voice) => (survey.view?.agreeing.has(voice.id) === true ? toldBy(voice, voice) : []))
   const leader = leadingVoice(survey)
   if (leader === null) return []
   const peers = new Map(leader.group.peers.map((peer) => [peer.id, peer]))

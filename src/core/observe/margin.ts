@@ -32,7 +32,7 @@ export function hasBeenLed(moment: ClusterMoment): boolean {
 export function lacksMajority(survey: Survey): boolean {
   const { electorates, voters, lineup, deciders, rule } = survey
   if (lineup !== null) return !voters.some(({ answering }) => answering) || (deciders !== null && lacksMajority(deciders))
-  return spareAmong(electorates, typeof rule === 'object' ? agreeingIn(survey) : new Set(voters.flatMap(({ id, answering }) => (answering ? [id] : [])))) < 0
+  return spareAmong(electorates, typeof rule === 'object' || rule === 'last-view' ? agreeingIn(survey) : new Set(voters.flatMap(({ id, answering }) => (answering ? [id] : [])))) < 0
 }
 
 /** Every member takes part, as the cluster was built. */
@@ -62,7 +62,8 @@ export function stateOf(survey: Survey, earlier: { readonly everLed: boolean }):
   if (isNew && !voters.some((voice) => isKnownDown(voice, true))) return 'starting'
   if (quorum) return isWhole(survey) && faultyAtLeast(accusationsOf(survey), agreeingIn(survey)) === 0 && survey.lost.size === 0 ? 'quorate' : 'at-risk'
   if (voters.every((voice) => !voice.stale && voice.observation?.reachability === 'stopped')) return 'stopped'
-  if (voters.every((voice) => voice.stale)) return 'unknown'
+  // A member that has lost its majority says so after seconds. Until then, nobody confirms its view.
+  if (survey.view !== null || voters.every((voice) => voice.stale)) return 'unknown'
   const answering = voters.filter((voice) => voice.answering).length
   if (rule === 'primary' && survey.reign !== null) return 'no-quorum'
   // Members that tell nothing of their logs may have had many leaders.
@@ -105,11 +106,12 @@ export function marginOf(survey: Survey, state: MemberState): QuorumMargin {
   const agreeing = agreeingIn(survey)
   const faulty = faultyAtLeast(accusationsOf(survey), agreeing)
   const spare = spareWithout(survey, []) - faulty
+  const unasked = survey.view?.unasked ?? 0
   const canLose = state === 'unknown' || state === 'stopped' ? null : quorum ? Math.max(spare, 0) : Math.min(-1, spare)
   return {
-    voters: voters.length,
+    voters: voters.length + unasked,
     answering: voters.filter((voice) => voice.answering).length,
-    agreeing: agreeing.size,
+    agreeing: agreeing.size + unasked,
     faulty,
     needed,
     canLose,

@@ -7,6 +7,7 @@ import type { DisagreementMatrix, MatrixCell, MatrixColumn } from './types'
 
 export const MATRIX_COLUMNS: readonly MatrixColumn[] = ['leader', 'fence', 'members', 'last', 'committed', 'applied', 'age']
 const LEADERLESS_COLUMNS: readonly MatrixColumn[] = ['members', 'age']
+const VIEW_COLUMNS: readonly MatrixColumn[] = ['fence', 'committed', 'age']
 
 /** The text of a leader cell where the member says that nobody leads. */
 export const NO_LEADER = 'none'
@@ -127,7 +128,7 @@ function cellsOf(survey: Survey, voice: Voice, reference: Reference): MatrixCell
 /** Who says what. Rows: members; columns: what they say of the leader, the fence, the membership and their own log. */
 export function matrixOf(survey: Survey): DisagreementMatrix {
   const reference = referenceOf(survey)
-  const columns = typeof survey.rule === 'object' ? LEADERLESS_COLUMNS : MATRIX_COLUMNS
+  const columns = typeof survey.rule === 'object' ? LEADERLESS_COLUMNS : survey.rule === 'last-view' ? VIEW_COLUMNS : MATRIX_COLUMNS
   return {
     columns,
     rows: holdersIn(survey).map((voice) => ({ nodeId: voice.id, name: voice.name, stale: voice.stale, cells: cellsOf(survey, voice, reference).filter(({ column }) => columns.includes(column)) })),

@@ -63,6 +63,7 @@ export function samplesOfLag(derivation: ClusterDerivation): Sample[] {
     const about = { nodeId: lag.by, peerId: lag.nodeId, atMs: lag.atMs }
     const entries: Sample[] = isUnknown(lag.entries) ? [] : [{ ...about, metric: 'lag-entries', value: Number(lag.entries) }]
     const bytes: Sample[] = isUnknown(lag.bytes) ? [] : [{ ...about, metric: 'lag-bytes', value: Number(lag.bytes) }]
-    return [...entries, ...bytes]
+    const seconds: Sample[] = isUnknown(lag.seconds) ? [] : [{ ...about, metric: 'lag-seconds', value: lag.seconds }]
+    return [...entries, ...bytes, ...seconds]
   })
 }

@@ -1,7 +1,7 @@
 /** When things began. A beginning is known only if the console also saw the moment before it. */
 import { isUnknown, unknown, type Fence, type Measured } from '../observation'
 import { lacksMajority } from './margin'
-import { fenceText, type Survey } from './survey'
+import { fenceText, isOrdered, type Survey } from './survey'
 import type { MemberState } from './types'
 
 /** Reigns that are remembered while no quorum holds: a member that wakes up may name one again. */
@@ -16,7 +16,7 @@ export interface Beginnings {
   readonly outage: { readonly sinceMs: number | null; readonly lackedMajority: boolean } | null
 }
 
-export const reignKey = (leaderId: string, fence: Measured<Fence>): string => `${isUnknown(fence) ? '' : fenceText(fence)} ${leaderId}`
+export const reignKey = (leaderId: string, fence: Measured<Fence>): string => `${isUnknown(fence) || !isOrdered(fence) ? '' : fenceText(fence)} ${leaderId}`
 
 /** A leader whose fence is heard late, or is not heard for a while, has not begun anew. Returns the key that its reign had before that. */
 const sameReign = (reigns: Beginnings['reigns'], leaderId: string, fence: Measured<Fence>): string =>

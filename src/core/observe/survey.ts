@@ -10,6 +10,7 @@ import { areApart, partitionOf, type Partition } from './partition'
 import { quorumSize } from './quorum-rule'
 import { rosterFinder, type Roster } from './roster'
 import type { LostData, Thresholds } from './types'
+import { newestView, type View } from './view'
 
 export interface Voice {
   readonly id: string
@@ -72,6 +73,8 @@ export interface Survey {
   readonly rule: QuorumRule
   /** Null if the group has no route. */
   readonly lineup: Lineup | null
+  /** Null unless the rule is 'last-view' and some member is in a view. */
+  readonly view: View | null
   /** The configuration group, which decides who belongs; null if no member tells of one. */
   readonly deciders: Survey | null
   /** The lists of members that members tell, and how each reads. */
@@ -96,9 +99,11 @@ export const fenceText = (fence: Fence): string => `${fence.kind}:${fence.value}
 /** As the protocol itself writes it. */
 export const fenceLabel = (fence: Fence): string => fence.label ?? fence.value.toString()
 
+export const isOrdered = ({ kind }: Fence): boolean => kind !== 'writer'
+
 /** Negative, zero or positive; null where the two do not compare. */
 export function compareFences(left: Fence, right: Fence): number | null {
-  if (left.kind !== right.kind) return null
+  if (left.kind !== right.kind || !isOrdered(left)) return null
   return left.value < right.value ? -1 : left.value > right.value ? 1 : 0
 }
 
@@ -109,7 +114,7 @@ export function mainGroup(observation: NodeObservation): GroupObservation | null
 }
 
 /** Where every member is a primary, none leads. */
-export const leads = ({ role, rule }: Pick<GroupObservation, 'role' | 'rule'>): boolean => role === 'leader' || (role === 'primary' && typeof rule !== 'object')
+export const leads = ({ role, rule }: Pick<GroupObservation, 'role' | 'rule'>): boolean => role === 'leader' || (role === 'primary' && typeof rule !== 'object' && rule !== 'last-view')
 
 /** A standby that gets data from a source which nobody can ask. There is a primary somewhere, then. */
 export const isFedFromAfar = ({ leaderId }: GroupObservation): boolean => isUnknown(leaderId) && leaderId.unknown === 'unreachable'
@@ -327,20 +332,21 @@ export function surveyOf(moment: ClusterMoment, nowMs: number, thresholds: Thres
   const byId = new Map(voices.map((voice) => [voice.id, voice]))
   const voters = voices.filter((voice) => voice.voter)
   const rule = voices.find(({ group }) => group?.rule !== undefined)?.group?.rule ?? 'majority'
-  const electorates = electoratesOf(voters, rule)
-  const needed = Math.max(...electorates.map((each) => each.needed))
+  const view = rule === 'last-view' ? newestView(voters) : null
+  const electorates = view === null ? electoratesOf(voters, rule) : [{ ids: [...view.agreeing], needed: view.needed - view.unasked }]
+  const needed = view?.needed ?? Math.max(...electorates.map((each) => each.needed))
   const mute = rule === 'byzantine' ? muteAmong(voters, thresholds.staleAfterMs) : new Set<string>()
   const partition = partitionOf(voices.flatMap(({ answering, observation }) => (answering && observation !== null ? [observation] : [])), thresholds.staleAfterMs)
   const isCutOff = ({ id, group }: Voice): boolean => rule !== 'byzantine' && partition?.isCertain === true && typeof group?.leaderId === 'string' && areApart(partition, id, group.leaderId)
   // A voter that is cut off from its leader, or has committed more than its leader holds, cannot follow it, whatever it says.
   const able = voters.filter((voice) => !mute.has(voice.id) && !isCutOff(voice) && typeof lost.get(voice.id)?.leaderId !== 'string')
   const lineup = configuration && lineupOf(configuration, moment, byId)
-  const reign = lineup !== null ? reignAlong(lineup, able, thresholds.staleAfterMs) : typeof rule === 'object' ? leaderlessReign(able, needed, partition) : rule === 'primary' ? reignOfPrimary(able, byId) : reignOf(able, byId, rule)
+  const reign = view !== null ? { leaderId: null, fence: view.fence, agreeing: view.agreeing, denied: false } : lineup !== null ? reignAlong(lineup, able, thresholds.staleAfterMs) : typeof rule === 'object' ? leaderlessReign(able, needed, partition) : rule === 'primary' ? reignOfPrimary(able, byId) : reignOf(able, byId, rule)
   const waitsFor = primaryIn({ reign, byId })?.group?.waitsFor
   const isLed = reign !== null && !reign.denied && (waitsFor === undefined || waitsFor.among.length >= waitsFor.count)
   const quorum = isLed && spareAmong(electorates, reign.agreeing) >= 0
   const deciding = configurationPart(moment)
   const deciders = deciding && surveyOf(deciding, nowMs, thresholds)
   const counted = lineup === null ? voters : voices.filter(({ voter, expected }) => voter || expected)
-  return { ...asked, voices, byId, voters, counted, lineup, deciders, rule, needed, electorates, mute, lost, partition, reign, quorum }
+  return { ...asked, voices, byId, voters, counted, lineup, view, deciders, rule, needed, electorates, mute, lost, partition, reign, quorum }
 }

@@ -2,7 +2,7 @@
 import type { ClusterMoment, Fence, GroupObservation, Measured, NodeObservation, Reachability, Role } from '../observation'
 import { isDown, isUnknown, unknown } from '../observation'
 import { onlyVotes } from './groups'
-import { compareFences, fenceText, leads, mainGroup } from './survey'
+import { compareFences, fenceText, isOrdered, leads, mainGroup } from './survey'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import type { EpochTimeline, TimelineMark, TimelineSpan } from './types'
 
@@ -58,7 +58,7 @@ class Timeline implements TimelineBuilder {
       this.open.set(nodeId, { fromMs: atMs, role, fence, reachability, heardMs: atMs })
       if (group?.route === undefined) this.markCandidate(nodeId, atMs, role, fence, open)
     }
-    this.markReign(observation, group)
+    this.markReign(observation, group, open?.role === 'primary' || this.reign?.leaderId === nodeId)
   }
 
   until(toMs: number): EpochTimeline {
@@ -78,9 +78,9 @@ class Timeline implements TimelineBuilder {
   }
 
   /** A reign begins when its leader is first named by anyone, and ends when its leader no longer says that it leads. */
-  private markReign({ nodeId, atMs, reachability }: NodeObservation, group: GroupObservation | null): void {
+  private markReign({ nodeId, atMs, reachability }: NodeObservation, group: GroupObservation | null, hasLed: boolean): void {
     if (this.reign?.leaderId === nodeId && this.leading) {
-      const stillLeads = group !== null && leads(group) && (group.route !== undefined || sameFence(group.fence, this.reign.fence))
+      const stillLeads = group !== null && leads(group) && (group.route !== undefined || !isOrdered(this.reign.fence) || sameFence(group.fence, this.reign.fence))
       // Not answering in time, or through a broken tunnel, ends nothing: the others will tell.
       const ended = reachability === 'ok' ? !stillLeads : isDown(reachability)
       if (ended) {
@@ -91,14 +91,23 @@ class Timeline implements TimelineBuilder {
     if (group === null || isUnknown(group.fence) || typeof group.leaderId !== 'string') return
     // Along a route, members name the first before it has begun.
     if (group.route !== undefined && !leads(group)) return
+    // Where fences tell no order, a reign begins when a member that did not lead says that it does.
+    if (!isOrdered(group.fence)) {
+      if (leads(group) && (!this.leading || !hasLed)) this.begin(nodeId, group.fence, atMs)
+      return
+    }
     const order = this.reign === null ? 1 : compareFences(group.fence, this.reign.fence)
     if (order === null || order < 0 || (order === 0 && this.reign?.leaderId === group.leaderId)) return
     // Along a route, a reign goes on through all configurations with the same first member.
     if (group.route !== undefined && this.leading && this.reign?.leaderId === group.leaderId) return void (this.reign.fence = group.fence)
     if (this.reign !== null && this.leading && order > 0) this.marks.push({ atMs, kind: 'leader-lost', nodeId: this.reign.leaderId, fence: this.reign.fence })
-    this.reign = { leaderId: group.leaderId, fence: group.fence }
+    this.begin(group.leaderId, group.fence, atMs)
+  }
+
+  private begin(leaderId: string, fence: Fence, atMs: number): void {
+    this.reign = { leaderId, fence }
     this.leading = true
-    this.marks.push({ atMs, kind: 'leader-elected', nodeId: group.leaderId, fence: group.fence })
+    this.marks.push({ atMs, kind: 'leader-elected', nodeId: leaderId, fence })
   }
 }
 

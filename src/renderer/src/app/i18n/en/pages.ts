@@ -11,8 +11,8 @@ export default {
       head: 'Head', middle: 'Passes on', tail: 'Tail', backup: 'Backup', alone: 'Only member', joining: 'Joining', 'left-out': 'Left out',
     },
     nonVoter: 'does not vote', halves: { outgoing: 'votes among the old members only', incoming: 'votes among the new members only' }, stale: 'stale', faulted: 'a fault is in force',
-    epochs: { 'raft-term': 'Term {value}', ballot: 'Ballot {value}', view: 'View {value}', configuration: 'Configuration {value}', 'pg-timeline': 'Timeline {value}', 'redis-epoch': 'Epoch {value}', 'zab-epoch': 'Epoch {value}', 'leader-epoch': 'Leader epoch {value}' },
-    epochLetter: { 'raft-term': 'T', ballot: 'B', view: 'V', configuration: 'C', 'pg-timeline': 'TL', 'redis-epoch': 'E', 'zab-epoch': 'E', 'leader-epoch': 'E' },
+    epochs: { 'raft-term': 'Term {value}', ballot: 'Ballot {value}', view: 'View {value}', configuration: 'Configuration {value}', 'pg-timeline': 'Timeline {value}', 'redis-epoch': 'Epoch {value}', 'zab-epoch': 'Epoch {value}', 'leader-epoch': 'Leader epoch {value}', writer: 'Last writer {value}' },
+    epochLetter: { 'raft-term': 'T', ballot: 'B', view: 'V', configuration: 'C', 'pg-timeline': 'TL', 'redis-epoch': 'E', 'zab-epoch': 'E', 'leader-epoch': 'E', writer: 'W' },
     linkTitle: '{from} to {to}', linkState: { up: 'up', down: 'down', unknown: 'not known' },
     kinds: {
       append: 'append', 'append-request': 'append', 'append-response': 'append reply', heartbeat: 'heartbeat', 'heartbeat-request': 'heartbeat', 'heartbeat-response': 'heartbeat reply',

@@ -14,8 +14,8 @@ export default {
       head: '链头', middle: '中继', tail: '链尾', backup: '备份节点', alone: '唯一成员', joining: '正在加入', 'left-out': '已移出',
     },
     nonVoter: '无投票权', halves: { outgoing: '仅在旧成员中投票', incoming: '仅在新成员中投票' }, stale: '已过时', faulted: '有故障生效',
-    epochs: { 'raft-term': '任期 {value}', ballot: '投票编号 {value}', view: '视图 {value}', configuration: '配置 {value}', 'pg-timeline': '时间线 {value}', 'redis-epoch': '纪元 {value}', 'zab-epoch': '纪元 {value}', 'leader-epoch': '领导者纪元 {value}' },
-    epochLetter: { 'raft-term': 'T', ballot: 'B', view: 'V', configuration: 'C', 'pg-timeline': 'TL', 'redis-epoch': 'E', 'zab-epoch': 'E', 'leader-epoch': 'E' },
+    epochs: { 'raft-term': '任期 {value}', ballot: '投票编号 {value}', view: '视图 {value}', configuration: '配置 {value}', 'pg-timeline': '时间线 {value}', 'redis-epoch': '纪元 {value}', 'zab-epoch': '纪元 {value}', 'leader-epoch': '领导者纪元 {value}', writer: '最近写入者 {value}' },
+    epochLetter: { 'raft-term': 'T', ballot: 'B', view: 'V', configuration: 'C', 'pg-timeline': 'TL', 'redis-epoch': 'E', 'zab-epoch': 'E', 'leader-epoch': 'E', writer: 'W' },
     linkTitle: '{from} 到 {to}', linkState: { up: '通', down: '断', unknown: '未知' },
     kinds: {
       append: '追加', 'append-request': '追加', 'append-response': '追加应答', heartbeat: '心跳', 'heartbeat-request': '心跳', 'heartbeat-response': '心跳应答',
