@@ -2,6 +2,7 @@
 import type { EngineDescription, Target } from '../../../contract/engines'
 import type { Engine } from './engine'
 import { ETCD } from './etcd/description'
+import { MARIADB } from './mariadb/description'
 import { POSTGRES } from './postgres/description'
 import { RABBITMQ } from './rabbitmq/description'
 import { REDIS } from './redis/description'
@@ -15,6 +16,7 @@ export const ENGINES: readonly [Engine, ...Engine[]] = [
   { ...RABBITMQ, driver: () => import('./rabbitmq') },
   { ...PATRONI, driver: () => import('./patroni') },
   { ...ZOOKEEPER, driver: () => import('./zookeeper') },
+  { ...MARIADB, driver: () => import('./mariadb') },
 ]
 
 export const KNOWN_ENGINES: readonly EngineDescription[] = ENGINES.map(({ id, name, tls, defaultPort, fields, options, defaultUser, rules }) =>

@@ -1,0 +1,107 @@
+/** One connection of mysql2 over the line, and words for what a server refuses. */
+import type { Socket } from 'node:net'
+import { createConnection, type Connection } from 'mysql2'
+import { addressOf } from '../../../../contract/engines'
+import type { Line } from '../line'
+import { fromTls, plainToTls, tlsToPlain, trouble, TroubleError, wrongPassword, type Trouble } from '../trouble'
+import { MARIADB } from './description'
+
+/** What mysql2 puts on an error. */
+export type Refusal = Error & { readonly errno?: number | undefined; readonly code?: string }
+
+const turnedAway = (message: string, hint: string): Trouble => trouble('auth-failed', 'auth-failed', 'auth', message, hint)
+
+/** Null if the server has refused nothing. */
+function refusalOf({ endpoint, access }: Line, { code, errno }: Refusal): Trouble | null {
+  if (code === 'HANDSHAKE_NO_SSL_SUPPORT') return tlsToPlain(endpoint, MARIADB)
+  if (code === 'AUTH_SWITCH_PLUGIN_ERROR' || code === 'MYSQL_CLEAR_PASSWORD_NOT_ENABLED' || errno === 1251) {
+    return turnedAway(`${endpoint} asks for a way of signing in that Quorate does not use.`, 'Give a user that is IDENTIFIED VIA mysql_native_password.')
+  }
+  switch (errno) {
+    case 1045: case 1698: {
+      const told = wrongPassword(endpoint, access.auth)
+      // The server gives the same error to a user that has to use TLS.
+      return access.tls === null && access.auth !== null ? { ...told, hint: `${told.hint} If the user requires TLS, attach ${addressOf(MARIADB, endpoint, true)}.` } : told
+    }
+    case 3159: return plainToTls(endpoint, MARIADB)
+    case 1129: return turnedAway(`${endpoint} has blocked this host after too many broken connections.`, 'Run FLUSH HOSTS there. Then look for port checks from this host, or raise max_connect_errors.')
+    case 1130: return turnedAway(`${endpoint} has no user that may connect from this host.`, 'Create the monitoring user for this host.')
+    case 4150: return turnedAway(`${endpoint} has blocked the user after too many wrong passwords.`, 'Run FLUSH PRIVILEGES there, and check the password.')
+    case 4151: return turnedAway(`The user is locked at ${endpoint}.`, 'Run ALTER USER … ACCOUNT UNLOCK there.')
+    case 1820: case 1862: return turnedAway(`The password of the user has expired at ${endpoint}.`, 'Set a new one, then authenticate again.')
+    case 1040: case 1203: case 1226: return trouble('unreachable', 'unknown', 'auth', `${endpoint} takes no more connections or questions of this user.`, 'Raise max_connections, or the limits of the user.')
+    case undefined: default: return null
+  }
+}
+
+/** These would hand the password itself to whoever answers. */
+const refusing = () => () => Promise.reject(new Error('refused'))
+const PLUGINS = { mysql_clear_password: refusing, sha256_password: refusing, caching_sha2_password: refusing }
+
+/** The parts of a connection of mysql2 that its own step to TLS uses. */
+interface Upgrading {
+  stream: Socket
+  readonly packetParser: { execute(part: Buffer): void }
+  startTLS(done: () => void): void
+}
+
+export class Client {
+  readonly #line: Line
+  readonly #connection: Connection
+  /** What has broken the connection; null while it stands. */
+  #broken: Error | null = null
+  #reject: (error: Error) => void = () => undefined
+
+  constructor(line: Line) {
+    this.#line = line
+    const { user = '', password = '' } = line.access.auth ?? {}
+    this.#connection = createConnection({
+      stream: line.plain(), user, password, connectTimeout: 0, flags: ['-LOCAL_FILES'], authPlugins: PLUGINS, disableEval: true,
+      typeCast: (field) => field.string('utf8'), connectAttributes: { program_name: 'quorate' }, ...(line.tlsOptions !== null && { ssl: {} }),
+    }).on('error', (error: Refusal) => { this.#break(this.#told(error)) })
+    this.#secureByLine(this.#connection as unknown as Upgrading)
+  }
+
+  signIn(): Promise<unknown> {
+    return this.#wait((done) => { this.#connection.connect(done) })
+  }
+
+  query(sql: string): Promise<unknown> {
+    return this.#wait((done) => this.#connection.query(sql, done))
+  }
+
+  /** A server logs a warning for each client that leaves without a word. */
+  close(): void {
+    if (this.#broken === null) this.#connection.end(() => undefined)
+  }
+
+  #wait(begin: (done: (error: Refusal | null, value?: unknown) => void) => unknown): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      this.#reject = reject
+      if (this.#broken !== null) reject(this.#broken)
+      else begin((error, value) => { if (error?.message === undefined) resolve(value); else reject(this.#told(error)) })
+    })
+  }
+
+  #told(error: Refusal): Error {
+    const refusal = refusalOf(this.#line, error)
+    if (refusal !== null) return new TroubleError(refusal)
+    return error.code === 'PROTOCOL_CONNECTION_LOST' ? Object.assign(error, { code: 'ECONNRESET' }) : error
+  }
+
+  #break(error: Error): void {
+    this.#broken ??= error
+    this.#reject(this.#broken)
+  }
+
+  /** The library's own step can check no other name than the one it dials, hides why a certificate failed, and would pass the line by. */
+  #secureByLine(inner: Upgrading): void {
+    const line = this.#line
+    inner.startTLS = (done) => {
+      inner.stream = line.secure(inner.stream.removeAllListeners('data'))
+        .once('secureConnect', done)
+        .on('data', (part: Buffer) => { inner.packetParser.execute(part) })
+        .on('error', (error: Refusal) => { this.#break(/CERT|SSL|TLS|UNABLE_TO_/.test(String(error.code)) ? new TroubleError(fromTls(line.endpoint, error, line.tlsOptions?.cert !== undefined, MARIADB)) : error) })
+    }
+  }
+}

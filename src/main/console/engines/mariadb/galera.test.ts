@@ -1,0 +1,53 @@
+import * as v from 'valibot'
+import { expect, test } from 'vitest'
+import { galeraSchema } from './answers'
+import { DISCONNECTED, NON_PRIMARY, OF_TWO, roundAt, seen, SYNCED } from './answers.fixture'
+import { galeraAnswer } from './galera'
+
+const idOf = (n: number): string => `db${n}:3306`
+const member = (n: number, told: Readonly<Record<string, string>> = {}, round = roundAt(n, idOf), pausedShare = 0) =>
+  galeraAnswer(v.parse(galeraSchema, { ...SYNCED, hostname: `db${n}`, wsrep_node_name: `db${n}`, ...told }), pausedShare, round)
+
+test('three members in one view', () => {
+  expect(seen(member(1), member(2), member(3))).toMatchObject({ codes: [], text: 'Writes go on. Any member of view 3 takes them. 3 of 3 voters agree; can lose 1.' })
+  expect(member(1)).toMatchObject({ label: 'MariaDB 10.11.19 with Galera', clusterId: SYNCED.wsrep_cluster_state_uuid, hints: [] })
+})
+
+test('members that announce no address are looked for at the hosts that they join by', () => {
+  const first = member(1, {}, roundAt(1, idOf, 0))
+  expect(first.hints).toEqual(['db1:3306', 'db2:3306', 'db3:3306'])
+  expect(seen(first).told).toEqual(['The address of 2 of the members is not known.'])
+})
+
+test('announced addresses name the members, an arbitrator is none, and a member keeps its id when it is disconnected', () => {
+  const announcing = member(2, { wsrep_incoming_addresses: ',10.0.0.1:3306,10.0.0.2:3306', wsrep_local_index: '2' }, roundAt(2, idOf, 0))
+  expect(announcing).toMatchObject({ memberId: '10.0.0.2:3306', members: [{ name: 'db2' }, { id: '10.0.0.1:3306' }], said: { readings: [], groups: [{ view: { size: 3, arbiters: 1 } }] } })
+  expect(member(2, DISCONNECTED, roundAt(2, (n) => `10.0.0.${n}:3306`)).memberId).toBe('10.0.0.2:3306')
+  expect(member(2, { ...DISCONNECTED, wsrep_cluster_state_uuid: '00000000-0000-0000-0000-000000000000' }).clusterId).toBeNull()
+})
+
+test('a member that wakes up still claims Primary and Synced in view 3, and does not count', () => {
+  expect(seen(member(1, OF_TWO), member(2, OF_TWO), member(3)).text).toBe('Writes go on. Any member of view 4 takes them. db3 is not in that view; losing one more stops writes.')
+})
+
+test('2^64 - 1 is no view', () => {
+  const cut = seen(member(1, OF_TWO), member(2, OF_TWO), member(3, NON_PRIMARY))
+  expect(cut).toMatchObject({ state: 'at-risk', fence: { value: { value: 4n } } })
+  expect(cut.told).toContain('db3 is outside the primary component (non-Primary), and refuses reads and writes.')
+  expect(seen(member(1, NON_PRIMARY), idOf(2), idOf(3)).text).toMatch(/^Writes have stopped\. No member that answers has a majority of the last view\./)
+})
+
+test('the receive queue is the lag, and flow control is one issue for all', () => {
+  const slow = { wsrep_local_recv_queue: '40', wsrep_flow_control_requested: 'true', wsrep_last_committed: '9007199254740993' }
+  const { lag, told, positions } = seen(member(1, {}, undefined, 0.6), member(2, {}, undefined, 0.6), member(3, slow, undefined, 0.6))
+  expect(lag[2]).toMatchObject({ entries: 40n, flow: 'Synced, flow control' })
+  expect(positions[2]?.committed).toMatchObject({ value: 9_007_199_254_740_993n })
+  expect(told).toEqual(['Flow control pauses writes 60 % of the time; the limit is 10 %.'])
+})
+
+test('donors and joiners count in the view, and a member that was desynced on purpose is no issue', () => {
+  const donor = { wsrep_local_state_comment: 'Donor/Desynced' }
+  expect(seen(member(1, { ...donor, wsrep_local_recv_queue: '101' }), member(2, { ...donor, wsrep_desync: 'ON' }), member(3, { wsrep_local_state_comment: 'Joined', wsrep_ready: 'OFF' }))).toMatchObject({
+    state: 'quorate', codes: ['mariadb.donor', 'mariadb.donor-behind', 'mariadb.not-synced'], topology: { nodes: [{ role: 'primary' }, { role: 'primary' }, { role: 'learner' }] },
+  })
+})

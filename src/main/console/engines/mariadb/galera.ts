@@ -1,0 +1,86 @@
+/** From the answers of a member of Galera to its observation. Pure. */
+import type * as v from 'valibot'
+import type { GroupObservation, Reading } from '../../../../core/observation'
+import type { Answer } from '../engine'
+import { MEMBERS_MAX } from '../limits'
+import { endpointId, memberAt, type KnownMember } from '../membership'
+import { lagWith, logWith, NOT_REPORTED } from '../said'
+import { splitEndpoint } from '../transport'
+import { endpointNamed, nameAt, type galeraSchema } from './answers'
+import { saidOf, versionOf, type Round } from './server'
+
+export type Galera = v.InferOutput<typeof galeraSchema>
+
+/** Outside the primary component, the number of the view is 2^64 - 1, or -1. */
+const NO_VIEW = 2n ** 64n - 1n
+
+const hostAndPort = (address: string): readonly [host: string, port: number] => {
+  const [, host = '', port = '0'] = /^\[?(.*?)\]?(?::(\d+))?$/s.exec(address.trim()) ?? []
+  return [host, Number(port)]
+}
+
+/** One for each member of its component: an address, `AUTO` where none was configured, or nothing for an arbitrator. */
+const announcedBy = ({ wsrep_incoming_addresses: listed, wsrep_cluster_size: size }: Galera): string[] => (size === 0 ? [] : listed.split(',', MEMBERS_MAX))
+
+/** Galera's own ids change with every start. So a member's id is the address that it announces, or else its name and port. */
+function membersOf(galera: Galera, { endpoint, known }: Round): { readonly own: KnownMember; readonly others: readonly KnownMember[] } {
+  const announced = announcedBy(galera)
+  const members = announced.map((each): KnownMember | undefined => {
+    const address = endpointNamed(...hostAndPort(each), splitEndpoint(endpoint).host)
+    return address === null || announced.indexOf(each) !== announced.lastIndexOf(each) ? undefined : { id: endpointId(each), name: each, addresses: [address], voter: true }
+  })
+  const listed = members[Number(galera.wsrep_local_index)]
+  const { wsrep_node_name: name, hostname, port } = galera
+  const id = listed?.id ?? (announced.length === 0 ? memberAt(known, endpoint)?.id : undefined) ?? endpointId(`${name}:${port}`)
+  return {
+    own: { id, name: name === hostname ? nameAt(name, port) : name, addresses: listed?.addresses ?? [], voter: true },
+    others: members.filter((each) => each !== undefined).filter((each) => each !== listed),
+  }
+}
+
+/** The hosts that the member joins by, and those that announce no port, may take clients at the same port as this member. */
+function hintsOf(galera: Galera, { endpoint }: Round): string[] {
+  const seeds = /^gcomm:\/\/([^?]*)/.exec(galera.wsrep_cluster_address)?.[1]?.split(',', MEMBERS_MAX) ?? []
+  const hosts = [...seeds, ...announcedBy(galera).filter((each) => each.endsWith(':0'))].map((each) => hostAndPort(each)[0])
+  return [...new Set(hosts)].flatMap((host) => endpointNamed(host, galera.port, splitEndpoint(endpoint).host) ?? [])
+}
+
+function groupOf(galera: Galera, ownId: string): GroupObservation {
+  const { wsrep_cluster_conf_id: number, wsrep_last_committed: value, wsrep_local_recv_queue: entries, wsrep_local_state_comment: state } = galera
+  const isInView = galera.wsrep_cluster_status === 'Primary' && number >= 0n && number !== NO_VIEW
+  const committed = value < 0n || value === NO_VIEW ? NOT_REPORTED : { unit: 'entries', lineage: galera.wsrep_cluster_state_uuid, value } as const
+  const flow = galera.wsrep_flow_control_requested === 'true' ? `${state}, flow control` : state
+  return {
+    groupId: 'main', rule: 'last-view', role: !isInView ? 'observer' : galera.wsrep_ready ? 'primary' : 'learner', leaderId: null, members: NOT_REPORTED,
+    fence: isInView ? { kind: 'view', value: number } : NOT_REPORTED, log: logWith({ committed, applied: committed }),
+    peers: isInView ? [{ id: ownId, stage: 'applied', position: committed, lag: lagWith({ basis: 'server-computed', entries }), flow }] : [],
+    ...(isInView && { view: { size: galera.wsrep_cluster_size, arbiters: announcedBy(galera).filter((each) => each === '' || each === 'garb').length } }),
+  }
+}
+
+/** `pausedShare`: how much of the time since the last answer flow control has paused replication. */
+export function galeraAnswer(galera: Galera, pausedShare: number, round: Round): Answer {
+  const { own, others } = membersOf(galera, round)
+  const group = groupOf(galera, own.id)
+  const { view } = group
+  const { wsrep_local_state_comment: state, wsrep_cluster_weight: weight, wsrep_cluster_state_uuid: uuid } = galera
+  const unfound = view === undefined ? 0 : view.size - view.arbiters - new Set([...round.known, own, ...others].map(({ id }) => id)).size
+  const isDonor = state.startsWith('Donor')
+  const readings: (Reading | false)[] = view === undefined ? [{ rule: 'mariadb.non-primary', detail: galera.wsrep_cluster_status }] : [
+    state !== 'Synced' && !(isDonor && galera.wsrep_desync) && { rule: isDonor ? 'mariadb.donor' : 'mariadb.not-synced', detail: state },
+    isDonor && galera.wsrep_local_recv_queue > 0n && { rule: 'mariadb.donor-behind', value: Number(galera.wsrep_local_recv_queue) },
+    pausedShare > 0 && { rule: 'mariadb.flow-control', value: pausedShare, about: null },
+    weight !== undefined && weight !== view.size && { rule: 'mariadb.weights', about: null },
+    unfound > 0 && { rule: 'mariadb.unfound-members', value: unfound, about: null },
+  ]
+  const version = versionOf(galera.version)
+  return {
+    label: `MariaDB ${version} with Galera`,
+    clusterId: /^[0-]*$/.test(uuid) ? null : uuid, memberId: own.id, members: [own, ...others], hints: unfound > 0 || view === undefined ? hintsOf(galera, round) : [],
+    said: saidOf(galera, round, {
+      groups: [group], version,
+      readings: readings.filter((each) => each !== false), vitals: { 'proposals-pending': galera.wsrep_local_send_queue },
+      extras: { wsrep_provider_version: galera.wsrep_provider_version, wsrep_cluster_status: galera.wsrep_cluster_status, wsrep_cluster_size: galera.wsrep_cluster_size, wsrep_local_state_comment: state, wsrep_ready: galera.wsrep_ready },
+    }),
+  }
+}

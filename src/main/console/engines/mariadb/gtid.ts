@@ -1,0 +1,40 @@
+/** Positions by GTID: for each domain, which server wrote last and how far the sequence has come, as in `0-1-8,7-2-41`. */
+import { isUnknown, type Fence, type Measured, type Position } from '../../../../core/observation'
+import { NOT_REPORTED } from '../said'
+
+const DOMAINS_MAX = 64
+
+export interface Gtid {
+  readonly domain: string
+  readonly writer: string
+  readonly sequence: bigint
+}
+
+export type Gtids = Measured<readonly Gtid[]>
+
+/** In the order of their domains. */
+export function gtidsOf(text: string): Gtids {
+  const written = text === '' ? [] : text.split(',', DOMAINS_MAX + 1)
+  const gtids = written.flatMap((each) => {
+    const [, domain, writer, sequence] = /^(\d{1,10})-(\d{1,10})-(\d{1,20})$/.exec(each.trim()) ?? []
+    return domain === undefined || writer === undefined || sequence === undefined ? [] : [{ domain, writer, sequence: BigInt(sequence) }]
+  })
+  return gtids.length < written.length || gtids.length > DOMAINS_MAX ? NOT_REPORTED : gtids.sort((one, other) => Number(one.domain) - Number(other.domain))
+}
+
+export function positionOf(gtids: Gtids): Measured<Position> {
+  if (isUnknown(gtids)) return gtids
+  const counts = Object.fromEntries(gtids.map(({ domain, sequence }) => [domain, sequence]))
+  const label = gtids.map(({ domain, writer, sequence }) => `${domain}-${writer}-${sequence}`).join(',')
+  return { unit: 'entries', lineage: 'gtid', value: gtids.reduce((sum, { sequence }) => sum + sequence, 0n), ...(gtids.length > 0 && { streams: { counts, label } }) }
+}
+
+const WRITERS_SHOWN_MAX = 4
+
+/** Domains may have different writers. */
+export function writerOf(gtids: Gtids): Measured<Fence> {
+  const writers = isUnknown(gtids) ? [] : [...new Set(gtids.map(({ writer }) => writer))]
+  if (writers[0] === undefined) return NOT_REPORTED
+  const label = [...writers.slice(0, WRITERS_SHOWN_MAX), ...(writers.length > WRITERS_SHOWN_MAX ? ['…'] : [])].join('+')
+  return { kind: 'writer', value: BigInt(writers[0]), ...(writers.length > 1 && { label }) }
+}

@@ -1,0 +1,43 @@
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { knownOr } from '../../../src/core/observation'
+import { value } from '../support/console'
+import { GaleraCluster, hasGalera } from './support/galera'
+import { watch } from './support/watched'
+
+/** Between waking up and joining again, the member is in an old view and then in none. */
+const OF_REJOINING = ['mariadb.non-primary', 'members-disagree', 'quorum-at-risk']
+
+describe.skipIf(!hasGalera())('MariaDB with Galera', () => {
+  let cluster: GaleraCluster
+  beforeAll(async () => { cluster = await GaleraCluster.start() })
+  afterAll(() => cluster.close())
+
+  test('a member hangs and comes back, then the member that was attached dies', async () => {
+    const watched = await watch(cluster.target(1))
+    await watched.untilSaid(/^Writes go on\. Any member of view \d+ takes them\. 3 of 3 voters agree; can lose 1\.$/)
+    await watched.untilWell()
+    expect(value(await watched.client.call('clusters.list', {}))[0]?.engine).toMatch(/^MariaDB [\d.]+ with Galera$/)
+
+    await cluster.sql(2, 'INSERT INTO shop.orders VALUES ()')
+    await watched.untilSeen('the values that the client tells', async ({ moment }) => {
+      const told = `${await cluster.status(2, 'wsrep_cluster_conf_id')} ${await cluster.status(2, 'wsrep_last_committed')}`
+      return moment.observations.every(({ groups: [group] }) => group !== undefined && `${knownOr(group.fence, null)?.value} ${knownOr(group.log.committed, null)?.value}` === told)
+    })
+
+    let sinceMs = Date.now()
+    cluster.servers.pause('m3')
+    await cluster.sql(1, 'INSERT INTO shop.orders VALUES ()')
+    await watched.untilFiring('node-failed')
+    await watched.untilSaid(/^Writes go on\. Any member of view \d+ takes them\. g3 (is|has been) silent.*losing one more stops writes\.$/)
+    expect(await watched.firedSince(sinceMs)).toEqual(['node-failed'])
+    cluster.servers.resume('m3')
+    await watched.untilWell()
+    expect((await watched.firedSince(sinceMs)).filter((code) => !OF_REJOINING.includes(code))).toEqual(['node-failed'])
+
+    sinceMs = Date.now()
+    await cluster.servers.kill('m1')
+    await watched.untilFiring('node-failed')
+    await watched.untilSaid(/^Writes go on\. Any member of view \d+ takes them\. g1 .*refus.*losing one more stops writes\.$/)
+    expect(await watched.firedSince(sinceMs)).toEqual(['node-failed'])
+  })
+})

@@ -1,0 +1,106 @@
+/** Three servers of MariaDB on loopback, and a primary with two replicas made of them. */
+import { readFileSync } from 'node:fs'
+import path from 'node:path'
+import type { Target } from '../../../../src/contract/engines'
+import { freePorts } from '../../support/ports'
+import { until } from '../../support/until'
+import { installed, PATIENCE_MS, Servers } from './servers'
+
+export const hasMariadb = (): boolean => installed('mariadb-server', 'mariadbd', 'mariadb', 'mariadb-install-db')
+
+/** Each server's number is its server id. */
+export const NUMBERS = [1, 2, 3] as const
+export const MONITOR = { user: 'quorate', password: 'watch-only' }
+const SMALL = ['--innodb-buffer-pool-size=16M', '--innodb-log-file-size=8M', '--key-buffer-size=128K', '--aria-pagecache-buffer-size=1M', '--innodb-flush-log-at-trx-commit=0', '--debug-no-sync']
+const README = path.join(import.meta.dirname, '../../../../src/main/console/engines/mariadb/README.md')
+
+/** The commands of the README that begin so. */
+export const commandsOfReadme = (start: string): string =>
+  [...readFileSync(README, 'utf8').matchAll(/`([^`]+;)`/g)].flatMap(([, command = '']) => (command.startsWith(start) ? [command.replace('PASSWORD', MONITOR.password)] : [])).join('\n')
+
+export class MariadbServers {
+  readonly servers = new Servers('mariadb', 'mysql')
+  protected ports: readonly number[] = []
+
+  endpoint(n: number): string {
+    return `127.0.0.1:${this.port(n)}`
+  }
+
+  port(n: number): number {
+    return this.ports[n - 1] ?? 0
+  }
+
+  target(n = 1): Target {
+    return { engine: 'mariadb', endpoints: [this.endpoint(n)], tls: null, auth: MONITOR }
+  }
+
+  /** Runs statements as root with MariaDB's own client, and returns the rows without their heading. */
+  sql(n: number, statements: string): Promise<string> {
+    return this.servers.run(['mariadb', '--no-defaults', `--socket=${this.servers.directory}/m${n}.sock`, '--user=root', '--batch', '--skip-column-names', '--execute', statements])
+  }
+
+  async status(n: number, name: string): Promise<string> {
+    return (await this.sql(n, `SHOW GLOBAL STATUS LIKE '${name}'`)).split('\t')[1] ?? ''
+  }
+
+  async untilStatus(n: number, name: string, value: string): Promise<void> {
+    await until(`${name} of m${n} to be ${value}`, PATIENCE_MS, async () => (await this.status(n, name).catch(() => '')) === value).catch((error: unknown) => {
+      throw new Error(this.servers.logOf(`m${n}`).slice(-3_000), { cause: error })
+    })
+  }
+
+  breakOne(): Promise<void> {
+    return this.servers.kill('m3')
+  }
+
+  close(): Promise<void> {
+    return this.servers.close()
+  }
+
+  /** Makes the data folder of m1. */
+  protected async install(ports: number): Promise<void> {
+    this.ports = await freePorts(ports)
+    await this.servers.run(['mariadb-install-db', '--no-defaults', `--datadir=${this.servers.folder('m1')}`, '--auth-root-authentication-method=normal', '--skip-test-db', '--skip-name-resolve', ...SMALL])
+  }
+
+  protected async copy(): Promise<void> {
+    for (const name of ['m2', 'm3']) await this.servers.run(['cp', '-r', 'm1', name])
+  }
+
+  protected run(n: number, options: readonly string[]): void {
+    const { directory } = this.servers
+    this.servers.start(`m${n}`, ['mariadbd', '--no-defaults', `--datadir=${directory}/m${n}`, `--socket=${directory}/m${n}.sock`, '--bind-address=127.0.0.1', `--port=${this.port(n)}`, ...SMALL, ...options], {
+      PATH: `${directory}:${process.env['PATH'] ?? ''}:/usr/sbin`,
+    })
+  }
+}
+
+/** m1 is the primary. Its commits wait for one replica. */
+export class MariadbCluster extends MariadbServers {
+  /** `prepare` returns further options for one server. */
+  static async start(prepare: (servers: Servers, n: number) => readonly string[] = () => []): Promise<MariadbCluster> {
+    const cluster = new MariadbCluster()
+    await cluster.install(NUMBERS.length)
+    await cluster.copy()
+    for (const n of NUMBERS) cluster.run(n, [`--server-id=${n}`, '--log-bin=log', '--relay-log=relay', '--log-slave-updates', '--read-only', '--rpl-semi-sync-slave-enabled', ...prepare(cluster.servers, n)])
+    for (const n of NUMBERS) await cluster.untilStatus(n, 'Slaves_connected', '0')
+    await cluster.sql(1, `SET GLOBAL read_only = 0; CREATE USER copier IDENTIFIED BY 'copies'; GRANT REPLICATION SLAVE ON *.* TO copier;
+      ${commandsOfReadme('CREATE USER')} ${commandsOfReadme('GRANT')} CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY AUTO_INCREMENT);
+      SET GLOBAL rpl_semi_sync_master_timeout = ${PATIENCE_MS}, rpl_semi_sync_master_enabled = 1`)
+    for (const n of [2, 3]) await cluster.follow(n, 1)
+    return cluster
+  }
+
+  /** Makes a server a replica, and waits until it has caught up. */
+  async follow(n: number, source: number): Promise<void> {
+    await this.sql(n, `STOP SLAVE; CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = ${this.port(source)}, MASTER_USER = 'copier', MASTER_PASSWORD = 'copies',
+      MASTER_USE_GTID = current_pos, MASTER_CONNECT_RETRY = 1; START SLAVE`)
+    await this.untilStatus(n, 'Slave_running', 'ON')
+    await this.catchUp(n, source)
+  }
+
+  async catchUp(n: number, source: number): Promise<void> {
+    const position = await this.sql(source, 'SELECT @@gtid_binlog_pos')
+    await until(`m${n} to reach ${position}`, PATIENCE_MS, async () => (await this.sql(n, 'SELECT @@gtid_current_pos')) === position)
+  }
+}
