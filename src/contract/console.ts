@@ -1,4 +1,5 @@
 /** Everything a window may say to the console service. */
+import { attachingContract } from './attaching'
 import { clustersContract } from './clusters'
 import { conflictsContract } from './conflicts'
 import { enginesContract } from './engines'
@@ -24,6 +25,7 @@ export const consoleContract = {
   ...loadContract,
   ...probeContract,
   ...enginesContract,
+  ...attachingContract,
   ...hostsContract,
   ...historyContract,
   ...healthContract,

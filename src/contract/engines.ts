@@ -54,6 +54,8 @@ export interface EngineDescription {
   readonly options?: readonly EngineOption[]
   /** The user that a password without a user name belongs to. */
   readonly defaultUser?: string
+  /** The engine has no agreed list of members, or drops the dead from it. So members stay known until the user removes them. */
+  readonly forgetsMembers?: true
   readonly rules: readonly EngineRule[]
 }
 
@@ -102,7 +104,10 @@ export const targetSchema = v.object({
 })
 export type Target = v.InferOutput<typeof targetSchema>
 
-const REACH_ERRORS = ['unreachable', 'tls-failed', 'certificate-rejected', 'auth-failed', 'wrong-engine', 'bad-certificate', 'different-clusters', 'no-rights', 'too-old', 'bad-answer', ...REACH_CODES] as const
+/** The id of secrets that were pasted. Beside a target, their password counts in place of the target's own. */
+export const held = v.exactOptional(v.pipe(v.string(), v.maxLength(64)))
+
+export const REACH_ERRORS = ['unreachable', 'tls-failed', 'certificate-rejected', 'auth-failed', 'wrong-engine', 'bad-certificate', 'different-clusters', 'no-rights', 'too-old', 'bad-answer', ...REACH_CODES] as const
 export type ReachCode = (typeof REACH_ERRORS)[number]
 
 export interface ProbeStep {
@@ -113,6 +118,8 @@ export interface ProbeStep {
   readonly code?: ReachCode
   readonly text: string
   readonly hint?: string
+  /** The engine that answers there in place of the expected one. */
+  readonly instead?: { readonly engine: string; readonly isSecure: boolean }
 }
 
 export interface ProbeReport {
@@ -128,10 +135,12 @@ export interface ProbeReport {
 export const enginesContract = {
   'engines.known': call<readonly EngineDescription[]>()(v.object({}), []),
   /** Tries each step and tells how far it got; changes nothing. */
-  'engines.probe': call<ProbeReport>()(v.object({ target: targetSchema }), [...REACH_ERRORS]),
-  'engines.attach': call<ClusterInfo>()(v.object({ name: clusterName, target: targetSchema }), ['name-taken', 'already-attached', ...REACH_ERRORS]),
+  'engines.probe': call<ProbeReport>()(v.object({ target: targetSchema, held }), [...REACH_ERRORS]),
+  'engines.attach': call<ClusterInfo>()(v.object({ name: clusterName, target: targetSchema, held }), ['name-taken', 'already-attached', ...REACH_ERRORS]),
   /** Give the secrets again if they could not be kept. */
-  'engines.authenticate': call<null>()(v.object({ clusterId, target: targetSchema }), [...REACH_ERRORS]),
+  'engines.authenticate': call<null>()(v.object({ clusterId, target: targetSchema, held }), [...REACH_ERRORS]),
+  /** Adds the address of a member that the others do not tell. */
+  'engines.addEndpoint': call<null>()(v.object({ clusterId, endpoint: endpointSchema }), [...REACH_ERRORS]),
   /** Takes a member off the list that its engine has forgotten. Refused while a member still names it. */
   'engines.forget': call<null>()(v.object({ clusterId, nodeId }), ['still-a-member']),
   'engines.detach': call<null>()(v.object({ clusterId }), []),

@@ -7,7 +7,8 @@ export const clusterId = v.pipe(v.string(), v.regex(/^[a-z0-9][a-z0-9-]{0,63}$/)
 export const nodeId = v.pipe(v.string(), v.minLength(1), v.maxLength(64))
 /** As the console names the nodes of its own clusters. */
 export const sandboxNodeId = v.pipe(v.string(), v.regex(/^n[1-9]\d{0,3}$/))
-export const clusterName = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(60))
+export const CLUSTER_NAME_CHARACTERS_MAX = 60
+export const clusterName = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(CLUSTER_NAME_CHARACTERS_MAX))
 /** Lower ports need root. */
 export const PORT_MIN = 1_024
 export const PORT_MAX = 65_535

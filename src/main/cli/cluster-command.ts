@@ -3,6 +3,7 @@ import { Command, Option } from 'commander'
 import { PORT_MAX, PORT_MIN } from '../../contract/fields'
 import type { ProtocolDescription, ProtocolName } from '../../core/machine'
 import { checkShape, OPTION_NAMES, PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
+import { attachAddress, detach, forget } from './attached'
 import { EXIT_CODES_HELP } from './exit-codes'
 import { dataOption, faultCommand, type Finish } from './fault-command'
 import { memberCommands } from './member-command'
@@ -12,12 +13,14 @@ import { flagOf, parseProtocolOptions, type GivenProtocolOptions } from './proto
 import { parseInteger } from './quantities'
 import { attach, remove, start, status, stop, upgrade, type UpRequest } from './sandbox'
 import { hostOf, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
+import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions, type GivenTargetOptions } from './target'
 
 const NODE_COUNTS = [...new Set(PROTOCOL_NAMES.flatMap((name) => PROTOCOLS[name].sizes))].sort((left, right) => left - right)
 const LOCAL_CLUSTER = 'Local cluster'
 
 export interface ClusterCommandOptions {
   readonly dataDirectory: string
+  readonly environment: NodeJS.ProcessEnv
   readonly up: (request: UpRequest) => Promise<Outcome>
 }
 
@@ -95,8 +98,15 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
   add('remove <name>', 'stop a cluster and remove everything of it, on every host', (given: Given & { yes?: boolean }, name) => (given.yes === true ? remove(given.data, name, given)
     : Promise.resolve(failed({ code: 'usage', message: `Everything that ${name ?? ''} holds would be lost.`, hint: 'Repeat this with --yes if that is meant.' }))))
     .option('--yes', 'its data is lost: say that this is meant')
-  add('attach <host> [name]', 'take up a cluster that another console made, also if that one is lost: anybody who can log in to its hosts may run it; the host is one on which one of its members runs',
-    (given, host = '', name) => attach(given.data, { host, ...(name !== undefined && { name }), ...sshOptions(given) }, given.nodeFile))
+  withTargetOptions(add('attach <target> [name]', 'with an address: let the running console observe a cluster that others run; with a host: take up a cluster that another console made and that has a member there, also if that console is lost',
+    async (given: Given & GivenTargetOptions, text = '', name) => {
+      const { sshConfig: _ofHost, ...ofAddress } = given
+      const read = await readTarget(text, text.includes('://') ? given : ofAddress, options.environment)
+      if (!read.ok) return failed(read.error)
+      return read.value.kind === 'address' ? attachAddress(given.data, read.value, name, given) : attach(given.data, { host: text, ...(name !== undefined && { name }), ...sshOptions(given) }, given.nodeFile)
+    })).addHelpText('after', `\n${ADDRESSES_HELP}`)
+  add('detach <name>', 'no longer observe a cluster that was attached by its address', (given, name = '') => detach(given.data, name))
+  add('forget <name> <member>', 'take a member off the list that its engine has forgotten', (given, name = '', member = '') => forget(given.data, name, member))
   add('status [name]', 'nodes, processes and faults in force', (given, name) => status(given.data, name, given))
   cluster.addCommand(faultCommand(options.dataDirectory, finish))
   cluster.addCommand(optionsCommand(options.dataDirectory, finish))
@@ -117,6 +127,8 @@ Examples:
   $ quorate cluster fault kill n1
   $ quorate cluster create west --hosts db1,db2,db3 --port 7400
   $ quorate cluster attach db1
+  $ quorate cluster attach ${EXAMPLE_ADDRESS} orders
+  $ quorate cluster detach orders
   $ quorate observe demo
   $ quorate cluster stop demo
   $ quorate cluster remove demo --yes

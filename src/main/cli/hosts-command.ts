@@ -1,14 +1,17 @@
 /** `quorate hosts` and `quorate ssh-debug`: other machines, as SSH knows them. Neither needs a running console. */
-import { Command, Option } from 'commander'
-import { ok, toPublicJson, type Failure, type Result } from '../../core/base'
+import { Command } from 'commander'
+import { addressOf } from '../../contract/engines'
+import { ok, present, toPublicJson, type Failure, type Result } from '../../core/base'
+import { engineOf, whatRuns } from '../console/engines'
 import { commandsIn, listHosts, lookUp, openNetwork, stepOf, type HostSettings, type Step, type Transport } from '../ssh'
 import { questionsHere } from './attend'
-import { EXIT_CODES_HELP } from './exit-codes'
+import { EXIT, EXIT_CODES_HELP } from './exit-codes'
 import type { Finish } from './fault-command'
-import { exitCodeOf, failed, printable, printed, type Outcome } from './outcome'
+import { exitCodeOf, failed, inForm, printable, printed, type Outcome } from './outcome'
 import { JSON_VERSION } from './public-json'
 import { acceptNewOption, allowCommandsOption, jsonOption, sshConfigOption, sshOptions, type GivenSshOptions } from './ssh-options'
 import { columns } from './table'
+import { throughHost } from './through-host'
 
 const configOf = (given: GivenSshOptions): string | null => sshOptions(given).sshConfig ?? null
 
@@ -40,16 +43,34 @@ async function listed(name: string | undefined, given: GivenSshOptions & { reado
     [host, failure === null ? `${address}:${String(port)}` : failure.message, user, via.join(', ')])]))
 }
 
+function surveyed(host: string | undefined, given: GivenSshOptions): Promise<Outcome> {
+  if (host === undefined) return Promise.resolve(failed({ code: 'usage', message: '--what-runs looks at one host.', hint: 'Name the host.' }))
+  return throughHost(host, sshOptions(given), undefined, async (tunnels) => {
+    const found = await whatRuns(tunnels)
+    if (!found.ok) return failed(found.error)
+    const engines = found.value.map((each) => {
+      const engine = present(engineOf(each), 'only engines of the list are looked for')
+      return { ...each, name: engine.name, address: each.endpoint && addressOf(engine, each.endpoint, each.isSecure) }
+    })
+    const rows = engines.map(({ name, address, answers, hasProcess, file }) =>
+      [name, answers ? 'answers' : address === null ? (hasProcess ? 'runs, and no port answers' : 'configured, and not running') : 'speaks TLS', address ?? '', file ?? ''])
+    const advice = engines.some(({ address }) => address !== null) ? `\n\nTo attach one: quorate cluster attach ADDRESS --via ${host}` : ''
+    return printed(rows.length === 0 ? `No engine was found on ${host}.` : printable(columns([['ENGINE', 'STATE', 'ADDRESS', 'CONFIGURATION'], ...rows]) + advice), EXIT.ok, { host, engines })
+  })
+}
+
 export function hostsCommand(finish: Finish): Command {
-  return new Command('hosts').description('the hosts of your SSH configuration, and how each is reached; connects to none')
+  return new Command('hosts').description('the hosts of your SSH configuration, and how each is reached; connects to none, but for --what-runs')
     .argument('[host]', 'only this one, as `ssh` resolves it')
     .addOption(jsonOption()).addOption(sshConfigOption())
-    .addOption(new Option('--accept-new', 'for scripts that give it everywhere: this command connects to no host, so it changes nothing'))
-    .action(async (name: string | undefined, given: GivenSshOptions & { json?: boolean }) => { finish(await listed(name, given)) })
+    .option('--what-runs', 'connect to the host, and find the engines on it by process, port and configuration file')
+    .addOption(acceptNewOption()).addOption(allowCommandsOption())
+    .action(async (name: string | undefined, given: GivenSshOptions & { json?: boolean; whatRuns?: boolean }) => { finish(given.whatRuns === true ? inForm(await surveyed(name, given), given.json) : await listed(name, given)) })
     .addHelpText('after', `
 Examples:
   $ quorate hosts
   $ quorate hosts db1 --json
+  $ quorate hosts db1 --what-runs
 ${EXIT_CODES_HELP}`)
 }
 

@@ -6,14 +6,14 @@ import type { ClusterMoment } from '../../core/observation'
 import { asOf, DEFAULT_THRESHOLDS, NOTHING_EARLIER, remember, type ClusterState } from '../../core/observe'
 import { type Engine, engineOf, loadTls, ObservedCluster, probe } from '../console/engines'
 import { engineLimits } from '../console/health'
-import { openNetwork, removeDeadTunnels, Tunnels } from '../ssh'
+import type { Tunnels } from '../ssh'
 import { reachConsole } from './console-here'
 import { EXIT, type ExitCode } from './exit-codes'
-import { questionsHere } from './attend'
 import { failed, printed, type Outcome } from './outcome'
 import { observationJson } from './public-json'
 import { observationTable } from './table'
 import type { AddressTarget, ObserveTarget } from './target'
+import { throughHost } from './through-host'
 import { watch, type Look, type Observed, type Watcher } from './watch'
 
 export interface ObserveOptions {
@@ -33,20 +33,10 @@ export interface ObserveOptions {
 /** What is done with a cluster while the way to it is open. */
 type Use = (look: Look) => Promise<Outcome>
 
-/** Where the members are reached through another host, that one is connected to first: if it is not reached, no member is. */
-async function observeAt(address: AddressTarget, options: ObserveOptions, use: Use): Promise<Outcome> {
-  const { acceptNew, allowCommands, dataDirectory } = options
-  const { target } = address
-  if (target.via === undefined) return observeMembers(address, options, null, use)
-  removeDeadTunnels()
-  const network = openNetwork({ config: target.sshConfig ?? null, questions: questionsHere(allowCommands, dataDirectory), acceptNew })
-  try {
-    const tunnels = new Tunnels(network, target.via)
-    const reached = await tunnels.reach()
-    return reached.ok ? await observeMembers(address, options, tunnels, use) : failed(reached.error)
-  } finally {
-    network.close()
-  }
+function observeAt(address: AddressTarget, options: ObserveOptions, use: Use): Promise<Outcome> {
+  const { via, sshConfig } = address.target
+  const observeBy = (tunnels: Tunnels | null): Promise<Outcome> => observeMembers(address, options, tunnels, use)
+  return via === undefined ? observeBy(null) : throughHost(via, { ...options, sshConfig }, options.dataDirectory, observeBy)
 }
 
 async function observeMembers({ target, ifAsked }: AddressTarget, options: ObserveOptions, tunnels: Tunnels | null, use: Use): Promise<Outcome> {

@@ -25,7 +25,6 @@ export interface ServeRequest {
 
 export interface ProgramOptions extends ClusterCommandOptions {
   readonly version: string
-  readonly environment: NodeJS.ProcessEnv
   readonly write: { readonly out: (text: string) => void; readonly err: (text: string) => void }
   /** A console in this terminal until it is told to stop; resolves with what the command ends with. */
   readonly serve: (request: ServeRequest) => Promise<Outcome>

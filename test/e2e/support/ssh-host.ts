@@ -2,7 +2,7 @@
 import { execFile, spawn } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
 import { appendFileSync, cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
-import type { AddressInfo } from 'node:net'
+import { connect, type AddressInfo } from 'node:net'
 import path from 'node:path'
 import { promisify } from 'node:util'
 import ssh2 from 'ssh2'
@@ -32,6 +32,10 @@ export async function startSshHost(password: string): Promise<SshHost> {
     clients.add(client)
     client.on('error', () => undefined).on('close', () => clients.delete(client))
     client.on('authentication', (login) => (login.username === DEPLOYER || (login.method === 'password' && login.password === password) ? login.accept() : login.reject(['password'])))
+    client.on('tcpip', (accept, reject, { destIP, destPort }) => {
+      const socket = connect(destPort, destIP, () => socket.off('error', reject).pipe(accept().once('close', () => socket.destroy())).pipe(socket))
+      socket.on('error', () => undefined).once('error', reject)
+    })
     client.on('session', (accept) => accept().on('exec', (start, _reject, { command }) => {
       const channel = start()
       const child = spawn('/bin/sh', ['-c', command], { cwd: home, env: { ...process.env, HOME: home, SSH_CONNECTION: '127.0.0.1 1 127.0.0.1 22' } })

@@ -36,7 +36,7 @@ export const withPort = (host: string, port: number | string): string => (/^(\[[
 
 export const exampleOf = ({ id, defaultPort }: EngineDescription): string => `${id}://10.0.0.1:${String(defaultPort)}`
 
-const isSecure = ({ tls }: EngineDescription, scheme: string): boolean => 'scheme' in tls && scheme === tls.scheme
+export const isSecure = ({ tls }: EngineDescription, scheme: string): boolean => 'scheme' in tls && scheme === tls.scheme
 
 /** Null if the text has no scheme. */
 export function splitAddress(text: string, engines: readonly Expected[]): Address | null {
@@ -73,15 +73,19 @@ export function draftOfParameters(engine: Expected, parameters: Address['paramet
   return ok({ engine: engine.id, ...fields, ...(security && { security }), ...(Object.keys(options).length > 0 && { options }), ...(ignored.length > 0 && { ignored }) })
 }
 
+/** The credentials, the path and the query of an address as named values. */
+export function parametersOf(engine: Expected | undefined, { credentials, path, parameters }: Address): Address['parameters'] {
+  const [user, password = ''] = splitAt(credentials ?? '', ':')
+  const inPath = path.startsWith('/') ? undefined : engine?.options?.find(({ isPath }) => isPath)
+  const before: Address['parameters'] = [['user', decoded(user)], ['password', decoded(password)], ...(inPath ? [[inPath.name, path] as const] : [])]
+  return [...before.filter(([, value]) => value !== ''), ...parameters]
+}
+
 /** What an address says of a cluster of this engine. */
-export function draftOfAddress(engine: Expected, { scheme, credentials, hosts, path, parameters }: Address): Result<Draft, 'usage'> {
-  const [user, password] = splitAt(credentials ?? '', ':').map((each = '') => decoded(each))
-  const inPath = path === '' || path.startsWith('/') ? undefined : engine.options?.find(({ isPath }) => isPath)
-  const said = draftOfParameters(engine, [...(inPath === undefined ? [] : [[inPath.name, path] as const]), ...parameters])
-  return said.ok ? ok({
-    endpoints: hosts.map((host) => withPort(host, engine.defaultPort)), ...((isSecure(engine, scheme) || scheme === 'https') && { security: 'full' as const }),
-    ...(user && { user }), ...(password !== undefined && { password }), ...said.value,
-  }) : said
+export function draftOfAddress(engine: Expected, address: Address): Result<Draft, 'usage'> {
+  const said = draftOfParameters(engine, parametersOf(engine, address))
+  const endpoints = address.hosts.map((host) => withPort(host, engine.defaultPort))
+  return said.ok ? ok({ endpoints, ...(isSecure(engine, address.scheme) && { security: 'full' as const }), ...said.value }) : said
 }
 
 /** The ways in which an engine's addresses are written, for help texts. */

@@ -1,6 +1,7 @@
 /** One attached cluster: its record, its secrets in memory, and who asks its members. */
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterInfo } from '../../../contract/clusters'
+import type { Target } from '../../../contract/engines'
 import type { Engine } from './engine'
 import { expectedOf, type Membership } from './membership'
 import { ObservedCluster } from './observed'
@@ -48,6 +49,17 @@ export class Attached {
 
   get record(): EngineRecord {
     return this.#record
+  }
+
+  /** With its secrets; null if they are missing. */
+  get target(): Target | null {
+    return this.#secrets && withSecrets(this.#record.target, this.#secrets)
+  }
+
+  /** The endpoints that the user gave, without those of removed members. If none is left, those of the members. */
+  get endpoints(): string[] {
+    const { given } = this.#record.membership
+    return given.length > 0 ? [...given] : this.#observed.expected.map(({ endpoint }) => endpoint).filter(Boolean)
   }
 
   get observed(): ObservedCluster {

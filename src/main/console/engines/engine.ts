@@ -5,6 +5,7 @@
 import type { EngineDescription, ProbeStep, Target } from '../../../contract/engines'
 import type { NodeObservation } from '../../../core/observation'
 import type { Exported } from './exported'
+import type { AtHand } from './at-hand'
 import type { KnownMember } from './membership'
 import type { TlsMaterial } from './pem'
 import type { Tunnel, Tunnels } from './ports'
@@ -66,12 +67,12 @@ export interface Expected extends EngineDescription {
   readonly otherSchemes?: readonly string[]
   /** The engine's own names for parameters of an address: each stands for one of the `fields` or `options`. */
   readonly synonyms?: Readonly<Record<string, string>>
+  /** Loads what reads pasted texts, and finds the engine on a host. */
+  atHand?(): Promise<{ readonly AT_HAND: AtHand }>
   /** No user gets in without a password. */
   readonly needsPassword?: true
   /** A connection begins in plain text, and the driver turns it into TLS. */
   readonly startsPlain?: true
-  /** The engine has no agreed list of members, or drops the dead from it. So members stay known until the user removes them. */
-  readonly forgetsMembers?: true
   /** Members are asked at most this often, whatever the settings say. */
   readonly intervalMsMin?: number
   /** What members export to Prometheus by themselves. Left out: nothing. */

@@ -49,15 +49,15 @@ export class PageReader {
       : new HttpsAgent({ keepAlive: options.handshake !== 'each-time', maxSockets: CONNECTIONS_MAX, maxCachedSessions: 0, ...tlsOptionsOf(tls, splitEndpoint(endpoint).host) })
   }
 
-  /** Rejects unless the whole page came in time and within the limit. */
-  async get(path: string, timeoutMs: number): Promise<Page> {
+  /** Rejects unless the whole page came in time and within the limit. `question` is posted, for servers that take their questions so. */
+  async get(path: string, timeoutMs: number, question?: { readonly body: string; readonly headers: Readonly<Record<string, string>> }): Promise<Page> {
     const { auth, token } = this.#options
     const options = {
-      agent: this.#agent, socketPath: this.#socketPath, signal: AbortSignal.timeout(Math.max(0, Math.ceil(timeoutMs))),
-      headers: { 'accept-encoding': 'gzip', ...(token !== undefined && { authorization: `Bearer ${token}` }) }, ...(auth && { auth: `${auth.user}:${auth.password}` }),
+      agent: this.#agent, socketPath: this.#socketPath, method: question ? 'POST' : 'GET', signal: AbortSignal.timeout(Math.max(0, Math.ceil(timeoutMs))),
+      headers: { 'accept-encoding': 'gzip', ...(token !== undefined && { authorization: `Bearer ${token}` }), ...question?.headers }, ...(auth && { auth: `${auth.user}:${auth.password}` }),
     }
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-      (this.#isSecure ? httpsRequest : httpRequest)(`${this.#isSecure ? 'https' : 'http'}://${this.#endpoint}${path}`, options, resolve).on('error', reject).on('close', () => { reject(new Error('the connection ended before the answer did')) }).end()
+      (this.#isSecure ? httpsRequest : httpRequest)(`${this.#isSecure ? 'https' : 'http'}://${this.#endpoint}${path}`, options, resolve).on('error', reject).on('close', () => { reject(new Error('the connection ended before the answer did')) }).end(question?.body)
     })
     return { status: answer.statusCode ?? 0, dateMs: Date.parse(answer.headers.date ?? ''), certificateEndsAtMs: chainEndOf(answer.socket), text: await this.#textOf(answer) }
   }

@@ -1,21 +1,26 @@
 /** The engines domain: clusters that others run, attached by the addresses of their members, observed, and never written to. */
 import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
+import type { attachingContract } from '../../../contract/attaching'
 import type { ClusterInfo } from '../../../contract/clusters'
 import type { enginesContract, ReachCode, Target } from '../../../contract/engines'
 import { fail, ok, type Failure, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
 import type { Handlers } from '../../../wire/handlers'
 import { Attached } from './attached'
+import { attachingHandlers } from './attaching'
 import type { Engine } from './engine'
+import { HeldSecrets } from './held'
+import { MEMBERS_MAX } from './limits'
 import { newMembership } from './membership'
 import { tunnelsTo, type EnginesPorts } from './ports'
-import { probe, type Probed } from './probe'
+import { probe, withAllMembers, type Probed } from './probe'
 import { recordSchema, sealSecrets, secretsOf, withoutSecrets, type EngineRecord } from './record'
 import { engineOf, KNOWN_ENGINES } from './table'
-import { unknownEngine } from './trouble'
+import { noSecrets, unknownEngine } from './trouble'
 
 export { draftOfAddress, exampleOf, notationsOf, splitAddress, type Address } from './address'
+export { whatRuns } from './attaching'
 export type { Engine } from './engine'
 export { ObservedCluster } from './observed'
 export { loadTls } from './pem'
@@ -52,24 +57,38 @@ export class Engines {
   readonly #ports: EnginesPorts
   readonly #attached = new Map<string, Attached>()
   #attaching: Promise<void> = Promise.resolve()
+  readonly #held: HeldSecrets
+  readonly handlers
 
   constructor(ports: EnginesPorts) {
     this.#ports = ports
+    this.#held = new HeldSecrets(ports.secrets)
+    this.handlers = { ...this.#handlers, ...attachingHandlers(ports, this.#held) } satisfies Handlers<typeof enginesContract & typeof attachingContract>
   }
 
-  readonly handlers = {
+  readonly #handlers = {
     'engines.known': async () => ok(KNOWN_ENGINES),
-    'engines.probe': async ({ target }) => {
-      const tried = await this.#probe(target)
-      return tried.ok ? ok(tried.value.report) : failed(tried.error)
+    'engines.probe': async ({ target: given, held }) => {
+      const target = await this.#held.complete(given, held)
+      if (!target.ok) return target
+      const tried = await this.#probe(target.value)
+      return tried.ok ? ok(await withAllMembers(tried.value.report, tried.value.engine, target.value, this.#ports.nowMs, tunnelsTo(given, this.#ports))) : failed(tried.error)
     },
     // One after the other: two attachments of one cluster must not pass each other's check.
-    'engines.attach': ({ name, target }) => {
-      const attached = this.#attaching.then(() => this.#attach(name, target))
+    'engines.attach': ({ name, target, held }) => {
+      const attached = this.#attaching.then(() => this.#held.spend(target, held, (whole) => this.#attach(name, whole)))
       this.#attaching = attached.then(() => undefined, () => undefined)
       return attached
     },
-    'engines.authenticate': ({ clusterId, target }) => this.#authenticate(clusterId, target),
+    'engines.authenticate': ({ clusterId, target, held }) => this.#held.spend(target, held, (whole) => this.#authenticate(clusterId, whole)),
+    'engines.addEndpoint': async ({ clusterId, endpoint }) => {
+      const attached = this.#attached.get(clusterId)
+      if (attached === undefined) return notFound(clusterId)
+      const { target, record: { membership } } = attached
+      if (target === null) return failed(noSecrets('password'))
+      if (membership.given.length >= MEMBERS_MAX) return fail('too-large', `The cluster has ${String(MEMBERS_MAX)} addresses already.`, 'Remove a member that is gone.')
+      return this.#authenticate(clusterId, { ...target, endpoints: [...new Set([...membership.given, endpoint])] }, [endpoint])
+    },
     'engines.forget': async ({ clusterId, nodeId }) => {
       const attached = this.#attached.get(clusterId)
       if (attached === undefined) return notFound(clusterId)
@@ -94,7 +113,7 @@ export class Engines {
     },
     'engines.target': async ({ clusterId }) => {
       const attached = this.#attached.get(clusterId)
-      return attached === undefined ? notFound(clusterId) : ok({ target: attached.record.target, secretsHeld: attached.secretsHeld })
+      return attached === undefined ? notFound(clusterId) : ok({ target: { ...attached.record.target, endpoints: attached.endpoints }, secretsHeld: attached.secretsHeld })
     },
   } satisfies Handlers<typeof enginesContract>
 
@@ -207,11 +226,12 @@ export class Engines {
     return ok(attached.info)
   }
 
-  async #authenticate(clusterId: string, target: Target): Promise<Result<null, 'not-found' | 'internal' | ReachCode>> {
+  /** Goes on with another target, if one of `proving` answers as a member of the same cluster. */
+  async #authenticate(clusterId: string, target: Target, proving = target.endpoints): Promise<Result<null, 'not-found' | 'internal' | ReachCode>> {
     const attached = this.#attached.get(clusterId)
     if (attached === undefined) return notFound(clusterId)
     const { engine, info, record: { membership } } = attached
-    const tried = await this.#tryTarget({ ...target, engine: engine.id })
+    const tried = await this.#tryTarget({ ...target, engine: engine.id, endpoints: proving })
     if (!tried.ok) return failed(tried.error)
     if (membership.engineClusterId !== null && tried.value.report.clusterId !== membership.engineClusterId) {
       return fail('different-clusters', 'These endpoints belong to another cluster.', 'Attach it as a cluster of its own.')
@@ -219,7 +239,7 @@ export class Engines {
     const secrets = secretsOf(target)
     const record: EngineRecord = {
       target: { ...withoutSecrets(target), engine: engine.id }, ...(await sealSecrets(this.#ports.secrets, secrets)),
-      membership: { ...attached.record.membership, given: [...new Set(target.endpoints)], answeredAt: {} },
+      membership: { ...attached.record.membership, given: [...new Set(target.endpoints)], answeredAt: Object.fromEntries(Object.entries(membership.answeredAt).filter(([endpoint]) => target.endpoints.includes(endpoint))) },
     }
     const renewed = await Attached.open(this.#ports, engine, info, record, secrets)
     const current = this.#attached.get(clusterId)

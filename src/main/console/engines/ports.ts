@@ -35,10 +35,15 @@ export interface TunnelFailure extends Failure<SshCode> {
   readonly isBehindHost: boolean
 }
 
+/** Runs scripts of the POSIX shell on a host. */
+export interface Shell {
+  run(script: string): Promise<Result<{ readonly stream: Duplex }, SshCode>>
+}
+
 /** All ways through one host. */
 export interface Tunnels {
   /** Connects to the host, or does nothing if it is connected. */
-  reach(): Promise<Result<unknown, SshCode>>
+  reach(): Promise<Result<Shell, SshCode>>
   open(to: { readonly host: string; readonly port: number }): Tunnel
 }
 

@@ -3,13 +3,19 @@ import type { ProbeReport, ProbeStep, ReachCode, Target } from '../../../contrac
 import { REACH_CODES } from '../../../contract/reach'
 import { fail, ok, type Failure, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
+import { orAfter } from '../time/or-after'
 import type { Access, Answer, AskOutcome, Engine } from './engine'
 import { PROBE_TIMEOUT_MS } from './limits'
+import { ObservedCluster } from './observed'
 import { endpointId } from './membership'
 import { loadTls } from './pem'
 import type { Tunnels } from './ports'
 import { labelOf } from './said'
-import { examineTransport, splitEndpoint } from './transport'
+import { recognise } from './recognise'
+import { ENGINES } from './table'
+import { throughTunnel } from './through'
+import { examineTransport, failedStep } from './transport'
+import { otherEngine } from './trouble'
 
 interface EndpointReport {
   readonly endpoint: string
@@ -17,25 +23,25 @@ interface EndpointReport {
   readonly outcome: AskOutcome
 }
 
+/** The report on a port at which another engine answers; null if none does. */
+async function foreignReport(engine: Engine, endpoint: string, access: Access, before: readonly ProbeStep[]): Promise<EndpointReport | null> {
+  const { engine: other, isSecure } = await recognise(endpoint, access, ENGINES)
+  if (other === null || other.id === engine.id) return null
+  const trouble = otherEngine(endpoint, engine, other, isSecure)
+  return { endpoint, steps: [...before.filter((step) => step.ok), { ...failedStep(endpoint, trouble), instead: { engine: other.id, isSecure } }], outcome: { ok: false, trouble } }
+}
+
 async function probeEndpoint(engine: Engine, endpoint: string, access: Access): Promise<EndpointReport> {
   // Loading takes seconds on a busy machine, and is no fault of the member.
   const driver = await engine.driver()
   const deadlineMs = Date.now() + PROBE_TIMEOUT_MS
   const { steps, trouble, greeting } = await examineTransport(engine, endpoint, access, PROBE_TIMEOUT_MS)
+  // Before the driver runs: it would send the password to a stranger, or wait for one in vain.
+  const foreign = (trouble === null ? greeting.kind !== 'expected' : trouble.step === 'tls') ? await foreignReport(engine, endpoint, access, steps) : null
+  if (foreign !== null) return foreign
   if (trouble !== null) return { endpoint, steps, outcome: { ok: false, trouble } }
   const examined = await driver.examine(endpoint, access, greeting, deadlineMs)
   return { endpoint, steps: [...steps, ...examined.steps], outcome: examined.outcome }
-}
-
-async function probeThrough(tunnels: Tunnels, engine: Engine, endpoint: string, access: Access): Promise<EndpointReport> {
-  // The way to the host has its own limits, which are longer. Why it is not reached is told by the first step.
-  await tunnels.reach()
-  const tunnel = tunnels.open(splitEndpoint(endpoint))
-  try {
-    return await probeEndpoint(engine, endpoint, { ...access, tunnel, tunnels })
-  } finally {
-    tunnel.close()
-  }
 }
 
 export interface Probed {
@@ -79,8 +85,8 @@ function observationsOf(answered: readonly Answered[], atMs: number, path: 'dire
 export async function probe(engine: Engine, target: Target, nowMs: () => number, tunnels: Tunnels | null): Promise<Result<Probed, 'bad-certificate'>> {
   const tls = await loadTls(target.tls, nowMs())
   if (!tls.ok) return fail(tls.error.code, tls.error.message, tls.error.hint)
-  const access = { tls: tls.value, auth: target.auth, options: target.options, tunnel: null }
-  const reports = await Promise.all([...new Set(target.endpoints)].map((endpoint) => (tunnels === null ? probeEndpoint(engine, endpoint, access) : probeThrough(tunnels, engine, endpoint, access))))
+  const access = { tls: tls.value, auth: target.auth, options: target.options, ...(tunnels && { tunnels }) }
+  const reports = await Promise.all([...new Set(target.endpoints)].map((endpoint) => throughTunnel(tunnels, endpoint, (tunnel) => probeEndpoint(engine, endpoint, { ...access, tunnel }))))
   const answered = answeredOf(reports)
   const first = answered[0]?.answer
   const members = new Map(answered.flatMap(({ answer }) => answer.members ?? []).map((member) => [member.id, member]))
@@ -90,4 +96,15 @@ export async function probe(engine: Engine, target: Target, nowMs: () => number,
     steps: reports.flatMap((each) => each.steps), observations: observationsOf(answered, nowMs(), tunnels === null ? 'direct' : 'ssh'),
   }
   return ok({ report, failure: failureOf(reports) })
+}
+
+/** The report with every member that would be observed, also those that are only hinted at, and with what each of them says. */
+export async function withAllMembers(report: ProbeReport, engine: Engine, target: Target, nowMs: () => number, tunnels: Tunnels | null): Promise<ProbeReport> {
+  const tls = await loadTls(target.tls, nowMs())
+  if (!report.reachable || !tls.ok) return report
+  const cluster = new ObservedCluster({ clusterId: 'probe', engine, target, tls: tls.value, tunnels, withheld: null, nowMs, timeoutMs: PROBE_TIMEOUT_MS })
+  await orAfter(cluster.discover(), 2 * PROBE_TIMEOUT_MS, undefined)
+  const { expected, observations } = cluster.moment()
+  cluster.close()
+  return cluster.membership.members.length === 0 ? report : { ...report, membersFound: expected.map(({ id, name, endpoint }) => ({ id, name, endpoint })), observations }
 }

@@ -1,6 +1,6 @@
 /** Members whose addresses mean something only to another host. */
 import type { Access, Engine, Member } from './engine'
-import type { Tunnels } from './ports'
+import type { Tunnel, Tunnels } from './ports'
 import { splitEndpoint } from './transport'
 import { fromTunnel } from './trouble'
 
@@ -18,5 +18,17 @@ export function connectMember(engine: Engine, endpoint: string, access: Omit<Acc
       void member.then((each) => { each.close() })
       tunnel?.close()
     },
+  }
+}
+
+/** Opens the way to an endpoint for as long as it is used. `tunnels` null: none is needed. */
+export async function throughTunnel<Value>(tunnels: Tunnels | null, endpoint: string, use: (tunnel: Tunnel | null) => Promise<Value>): Promise<Value> {
+  // The way to the host has its own limits, which are longer. The tunnel tells why the host is not reached.
+  await tunnels?.reach()
+  const tunnel = tunnels?.open(splitEndpoint(endpoint)) ?? null
+  try {
+    return await use(tunnel)
+  } finally {
+    tunnel?.close()
   }
 }

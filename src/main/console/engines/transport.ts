@@ -24,6 +24,10 @@ export function splitEndpoint(endpoint: string): { readonly host: string; readon
   return { host: endpoint.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(endpoint.slice(at + 1)) }
 }
 
+/** What is sent to get the greeting, as Latin-1. */
+export const questionOf = ({ greeting }: Expected, host: string): string =>
+  ('path' in greeting ? `GET ${greeting.path} HTTP/1.1\r\nHost: ${host.includes(':') ? `[${host}]` : host}\r\nConnection: close\r\n\r\n` : greeting.send)
+
 export function greetingOf(bytes: Buffer, { greeting }: Expected): Greeting {
   if (bytes.length === 0) return { kind: 'silent' }
   // A TLS alert record: content type 21, then the version, 3.x.
@@ -99,8 +103,7 @@ function greet(expected: Expected, endpoint: string, socket: Duplex, host: strin
       if (tls === null || bytes > 0 || error.code === 'ECONNRESET') done()
       else give({ ok: false, trouble: fromTls(endpoint, error, tls.certificate !== null, expected) })
     })
-    const { greeting } = expected
-    socket.write('path' in greeting ? `GET ${greeting.path} HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n` : greeting.send, 'latin1')
+    socket.write(questionOf(expected, host), 'latin1')
   })
 }
 

@@ -122,6 +122,10 @@ export const wrongEngine = (endpoint: string, { name, defaultPort }: EngineDescr
   trouble('wrong-engine', 'unknown', 'status', `${endpoint} answers, but it is not ${name}: ${what}.`,
     `Check host and port. Clients reach ${name} at port ${String(defaultPort)} unless it was changed.`)
 
+export const otherEngine = (endpoint: string, { name, defaultPort }: EngineDescription, other: EngineDescription, isSecure: boolean): Trouble =>
+  trouble('wrong-engine', 'unknown', 'status', `${endpoint} answers, but it is not ${name}: it is ${other.name}.`,
+    `Give the port of ${name} (usually ${String(defaultPort)}), or use the address ${addressOf(other, endpoint, isSecure)}`)
+
 export const wrongPassword = (endpoint: string, auth: Target['auth']): Trouble => (auth === null
   ? trouble('auth-failed', 'auth-failed', 'auth', `${endpoint} asks for a user and a password.`, 'Give those of a monitoring user.')
   : trouble('auth-failed', 'auth-failed', 'auth', `${endpoint} does not accept the user name or the password.`, 'Check both, then authenticate again.'))

@@ -5,4 +5,5 @@ import { RULES } from './rules'
 export const ETCD: Expected = {
   id: 'etcd', name: 'etcd', tls: { scheme: 'etcds' }, defaultPort: 2379, fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
   greeting: { path: '/version', pattern: /"etcdserver"\s*:\s*"/ }, needsPassword: true, rules: RULES, exported: EXPORTED,
+  atHand: () => import('./at-hand'),
 }

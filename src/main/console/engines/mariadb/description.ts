@@ -11,4 +11,5 @@ export const MARIADB: Expected = {
   // The first packet holds protocol 10 and a version, or the error 1040, 1129 or 1130 with which a server turns a client away.
   greeting: { send: '', pattern: /^.{4}(\n\d[ -~]*MariaDB|\xff[\cPij]\cD)/s },
   startsPlain: true, forgetsMembers: true, rules: RULES,
+  atHand: () => import('./at-hand'),
 }

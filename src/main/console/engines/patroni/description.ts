@@ -4,4 +4,5 @@ import { RULES } from './rules'
 export const PATRONI: Expected = {
   id: 'patroni', name: 'Patroni', tls: { scheme: 'patronis' }, defaultPort: 8008, fields: ['ca', 'certificate', 'key', 'serverName'], forgetsMembers: true,
   greeting: { path: '/patroni', pattern: /"patroni"\s*:\s*\{/ }, rules: RULES,
+  atHand: () => import('./at-hand'),
 }

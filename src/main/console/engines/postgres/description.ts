@@ -16,4 +16,5 @@ export const POSTGRES: Expected = {
     { name: 'cleartext', label: { en: 'Password in clear text (refuse or allow)', 'zh-CN': '明文密码（refuse 或 allow）' }, usual: 'refuse' },
   ],
   greeting: { send: ASK_FOR_TLS, pattern: /^[SN]$/ }, startsPlain: true, forgetsMembers: true, rules: RULES,
+  atHand: () => import('./at-hand'),
 }

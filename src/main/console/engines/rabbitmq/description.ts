@@ -4,4 +4,5 @@ import { RULES } from './rules'
 export const RABBITMQ: Expected = {
   id: 'rabbitmq', name: 'RabbitMQ', tls: { scheme: 'rabbitmqs' }, defaultPort: 15672, fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'], needsPassword: true,
   greeting: { path: '/api/overview', pattern: /realm="RabbitMQ Management"/ }, rules: RULES, intervalMsMin: 2_000,
+  atHand: () => import('./at-hand'),
 }

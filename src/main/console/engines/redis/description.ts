@@ -6,4 +6,5 @@ export const REDIS: Expected = {
   options: [{ name: 'master', label: { en: 'Name of the primary at the sentinels', 'zh-CN': '主节点在哨兵中的名称' }, usual: '' }],
   greeting: { send: 'PING\r\n', pattern: /^(\+PONG|-(NOAUTH|NOPERM|DENIED|LOADING|BUSY|MASTERDOWN|MISCONF|ERR max number of clients))/ },
   forgetsMembers: true, rules: RULES,
+  atHand: () => import('./at-hand'),
 }

@@ -4,4 +4,5 @@ import { RULES } from './rules'
 export const ZOOKEEPER: Expected = {
   id: 'zookeeper', name: 'ZooKeeper', tls: { scheme: 'zookeepers' }, otherSchemes: ['zk'], defaultPort: 2181, fields: ['ca', 'certificate', 'key', 'serverName'],
   greeting: { send: 'srvr', pattern: /^(Zookeeper version: |This ZooKeeper instance is not|srvr is not executed)/ }, rules: RULES,
+  atHand: () => import('./at-hand'),
 }

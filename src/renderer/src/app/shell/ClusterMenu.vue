@@ -8,6 +8,7 @@ import type { ClusterInfo } from '../../../../contract/clusters'
 import type { Result } from '../../../../core/base'
 import { lineOf, useCommands, useConsole, useFailure, useToasts } from '../../composables'
 import { useSources } from '../../composables/charts/sources'
+import AddEndpointDialog from '../../composables/engines/AddEndpointDialog.vue'
 import { Button, ConfirmDialog, Dialog, DropdownMenu, Field, TextInput, type MenuEntry } from '../../ui'
 import PrometheusDialog from './PrometheusDialog.vue'
 
@@ -18,7 +19,7 @@ const router = useRouter()
 const client = useConsole()
 const toasts = useToasts()
 const tellFailure = useFailure()
-const asking = ref<'rename' | 'group' | 'delete' | 'detach' | 'stop' | 'prometheus' | null>(null)
+const asking = ref<'rename' | 'group' | 'address' | 'delete' | 'detach' | 'stop' | 'prometheus' | null>(null)
 const sources = useSources()
 const newName = ref('')
 const busy = ref(false)
@@ -34,7 +35,7 @@ const entries = computed<MenuEntry[]>(() => [
         { id: props.cluster.paused ? 'start' : 'stop', text: props.cluster.paused ? t('shell.menu.start') : t('shell.menu.stop'), separatorBefore: true },
         { id: 'delete', text: t('shell.menu.delete'), danger: true },
       ]
-    : [{ id: 'credentials', text: t('shell.menu.credentials'), separatorBefore: true }, { id: 'detach', text: t('shell.menu.detach'), danger: true }]),
+    : [{ id: 'credentials', text: t('shell.menu.credentials'), separatorBefore: true }, { id: 'address', text: t('attach.member.add') }, { id: 'detach', text: t('shell.menu.detach'), danger: true }]),
 ])
 useCommands(() => entries.value.map((entry) => ({ id: `cluster.${entry.id}`, text: entry.text, group: props.cluster.name, run: () => choose(entry.id) })))
 
@@ -100,6 +101,7 @@ const setOpen = (open: boolean): void => { if (!open) asking.value = null }
     </template>
   </Dialog>
   <PrometheusDialog v-if="asking === 'prometheus'" :key="cluster.id" :cluster="cluster" @close="asking = null" />
+  <AddEndpointDialog v-if="asking === 'address'" :cluster-id="cluster.id" @close="asking = null" />
   <ConfirmDialog
     v-if="dangerous" :open="true" :title="t(`shell.${dangerous}.title`, { name: cluster.name })" :description="t(`shell.${dangerous}.text`)" :confirm="t(`shell.${dangerous}.confirm`)"
     :type-name="dangerous === 'delete' || cluster.critical ? cluster.name : undefined" :busy="busy" :error="error" @update:open="setOpen" @confirm="confirmed"

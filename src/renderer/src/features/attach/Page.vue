@@ -1,69 +1,90 @@
 <script setup lang="ts">
 /** Attach a cluster that others run, or give the credentials of one again. */
-import { computed, onMounted, reactive, ref, shallowRef, watch } from 'vue'
+import { computed, onMounted, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRouter } from 'vue-router'
-import type { TargetField } from '../../../../contract/engines'
-import type { Failure } from '../../../../core/base'
-import { useClusters, useConsole, useEngines, useFailure, useRequest, useSystem, useToasts } from '../../composables'
-import { Button, FailureNotice, Field, LoadingState, Panel, Segmented, Select, Switch, TextInput } from '../../ui'
-import PemField from './PemField.vue'
+import { useRoute, useRouter } from 'vue-router'
+import { PASTED_CHARACTERS_MAX, THROUGH_HOST_TIMEOUT_MS } from '../../../../contract/attaching'
+import { addressOf, type ProbeReport, type ProbeStep } from '../../../../contract/engines'
+import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../../contract/fields'
+import type { Failure, Result } from '../../../../core/base'
+import { lineOf, useClusters, useConsole, useFailure, useToasts } from '../../composables'
+import Remedy from '../../composables/engines/Remedy.vue'
+import WhatRuns from '../../composables/engines/WhatRuns.vue'
+import { Button, Field, LoadingState, Panel, TextInput } from '../../ui'
+import MembersFound from './MembersFound.vue'
+import { errorsOf, formOf, usualName } from './model'
 import ProbeSteps from './ProbeSteps.vue'
-import { EMPTY_FORM, errorsOf, formOf, targetOf, type FormErrors } from './model'
+import TargetFields from './TargetFields.vue'
+import { useAttachForm } from './useAttachForm'
 
 const props = defineProps<{ clusterId?: string }>()
+const PATIENT = { timeoutMs: THROUGH_HOST_TIMEOUT_MS }
 const { t } = useI18n()
 const tellFailure = useFailure()
-const router = useRouter()
+const [route, router] = [useRoute(), useRouter()]
 const client = useConsole()
 const clusters = useClusters()
-const system = useSystem()
 const toasts = useToasts()
-const form = reactive({ ...EMPTY_FORM })
-const engines = useEngines()
-const engine = computed(() => engines.value.find(({ id }) => id === form.engine) ?? engines.value[0])
-const takes = (...fields: TargetField[]): boolean => fields.some((field) => engine.value?.fields.includes(field))
+const { form, engines, engine, pasted, answer, isAsking, complete, request } = useAttachForm()
 const editing = computed(() => (props.clusterId === undefined ? null : clusters.byId(props.clusterId)))
-const shownErrors = ref<FormErrors>({})
-const tried = ref(false)
 const loaded = ref(props.clusterId === undefined)
-const probe = useRequest((signal: AbortSignal) => client.call('engines.probe', { target: targetOf(form) }, { signal }))
-const attach = useRequest((signal: AbortSignal) => client.call('engines.attach', { name: form.name.trim(), target: targetOf(form) }, { signal }))
-const save = useRequest((signal: AbortSignal, clusterId: string) => client.call('engines.authenticate', { clusterId, target: targetOf(form) }, { signal }))
-const notLoaded = shallowRef<Failure | null>(null)
-const failure = computed<Failure | null>(() => notLoaded.value ?? attach.failure.value ?? save.failure.value ?? probe.failure.value)
-const busy = computed(() => attach.busy.value || save.busy.value)
-const errorText = (field: keyof FormErrors): string | null => {
-  const error = shownErrors.value[field]
-  return error ? t(`attach.errors.${error.key}`, { text: error.text ?? '' }) : null
-}
-const check = (named: boolean): boolean => {
-  tried.value = true
-  shownErrors.value = errorsOf(form, named)
-  return Object.keys(shownErrors.value).length === 0
-}
-watch(form, () => { if (tried.value) shownErrors.value = errorsOf(form, editing.value === null) })
+const tried = ref(false)
+const doing = ref<'test' | 'submit' | null>(null)
+const failure = shallowRef<Failure | null>(null)
+const report = shallowRef<ProbeReport | null>(null)
+const errors = computed(() => errorsOf(form, engine.value))
+const draft = computed(() => pasted.understood.value?.draft)
+const name = computed(() => draft.value?.name?.slice(0, CLUSTER_NAME_CHARACTERS_MAX) ?? usualName(form))
+const pasteError = computed(() => (pasted.failure.value ? lineOf(tellFailure(pasted.failure.value)) : null))
+const pasteHint = computed(() => {
+  if (draft.value?.ignored) return t('attach.paste.ignored', { names: draft.value.ignored.join(', ') })
+  return t(pasted.text.value.trim() !== '' && draft.value && Object.keys(draft.value).length === 0 ? 'attach.paste.nothing' : 'attach.paste.hint')
+})
+const engineNote = computed(() => {
+  if (isAsking.value) return t('attach.port.asking')
+  return answer.value ? t(answer.value.engine === null ? `attach.port.${answer.value.isSecure ? 'secure' : 'unknown'}` : 'attach.port.said') : undefined
+})
+/** A report is about the target that was tried. */
+watch(() => JSON.stringify(request.value), () => { if (doing.value === null) report.value = failure.value = null })
 
 onMounted(async () => {
+  const { address, via, sshConfig } = route.query
+  Object.assign(form, typeof via === 'string' && { via }, typeof sshConfig === 'string' && { sshConfig })
+  if (typeof address === 'string') pasted.paste(address)
   if (props.clusterId === undefined) return
   const result = await client.call('engines.target', { clusterId: props.clusterId })
-  if (result.ok) Object.assign(form, formOf(result.value.target))
-  else notLoaded.value = result.error
+  if (result.ok) Object.assign(form, formOf({ engine: editing.value?.kind ?? '', ...result.value.target }))
+  else failure.value = result.error
   loaded.value = true
 })
-const test = (): void => { if (check(false)) void probe.run() }
+
+/** Completes and checks the form, then makes the call. Null if that did not succeed. */
+async function perform<Value>(what: 'test' | 'submit', call: () => Promise<Result<Value>>): Promise<{ readonly value: Value } | null> {
+  if (doing.value !== null) return null
+  doing.value = what
+  report.value = failure.value = null
+  const completed = await complete()
+  tried.value = true
+  const result = completed?.ok ? (engine.value && Object.keys(errors.value).length === 0 ? await call() : null) : completed
+  if (result?.ok === false) failure.value = result.error
+  doing.value = null
+  return result?.ok ? result : null
+}
+async function test(): Promise<void> {
+  report.value = (await perform('test', () => client.call('engines.probe', request.value, PATIENT)))?.value ?? null
+}
+function testInstead({ engine: found, isSecure }: NonNullable<ProbeStep['instead']>): void {
+  Object.assign(form, { engine: found }, isSecure && form.security === 'plain' && { security: 'full' })
+  void test()
+}
 async function submit(): Promise<void> {
-  if (!check(editing.value === null)) return
-  if (props.clusterId !== undefined) {
-    const result = await save.run(props.clusterId)
-    if (!result?.ok) return
-    toasts.show(t('attach.saved', { name: editing.value?.name ?? '' }))
-    return void router.push({ name: 'topology', params: { clusterId: props.clusterId } })
-  }
-  const result = await attach.run()
-  if (!result?.ok) return
-  toasts.show(t('attach.attached', { name: result.value.name }))
-  await router.push({ name: 'topology', params: { clusterId: result.value.id } })
+  const cluster = editing.value
+  const done = cluster
+    ? (await perform('submit', () => client.call('engines.authenticate', { clusterId: cluster.id, ...request.value }, PATIENT))) && cluster
+    : (await perform('submit', () => client.call('engines.attach', { name: form.name.trim() || name.value, ...request.value }, PATIENT)))?.value
+  if (!done) return
+  toasts.show(t(cluster ? 'attach.saved' : 'attach.attached', { name: done.name }))
+  if (route.name === 'attach' || route.name === 'credentials') await router.push({ name: 'topology', params: { clusterId: done.id } })
 }
 </script>
 
@@ -71,61 +92,49 @@ async function submit(): Promise<void> {
   <form class="attach" novalidate @submit.prevent="submit">
     <header class="head">
       <h1>{{ editing ? t('attach.editTitle', { name: editing.name }) : t('attach.title') }}</h1>
-      <p class="intro">{{ t('attach.intro') }}</p>
+      <p class="faint">{{ t('attach.intro') }}</p>
     </header>
     <LoadingState v-if="!loaded" />
-    <Panel v-else class="form">
-      <div class="fields">
-        <Field v-if="!editing" :label="t('attach.name')" required :error="errorText('name')"><TextInput v-model="form.name" :placeholder="t('attach.namePlaceholder')" :maxlength="60" /></Field>
-        <Field v-if="!editing && engines.length > 1" :label="t('attach.engine')">
-          <Select :model-value="engine?.id ?? ''" :options="engines.map(({ id, name }) => ({ value: id, text: name }))" @update:model-value="form.engine = $event" />
-        </Field>
-        <Field :label="t('attach.endpoints')" required :hint="t('attach.endpointsHint')" :error="errorText('endpoints')">
-          <TextInput v-model="form.endpoints" mono :rows="3" :placeholder="engine && `127.0.0.1:${engine.defaultPort}`" />
-        </Field>
-        <Field :label="t('attach.via')" :hint="t('attach.viaHint')"><TextInput v-model="form.via" mono placeholder="db1" :maxlength="1024" /></Field>
-        <div v-if="takes('ca', 'certificate')" class="choice">
-          <span class="label">{{ t('attach.security') }}</span>
-          <Segmented v-model="form.transport" :label="t('attach.security')" :options="[{ value: 'plain', text: t('attach.plain') }, { value: 'tls', text: t('attach.tls') }]" />
+    <div v-else class="column">
+      <Field v-if="!editing" :label="t('attach.paste.label')" :hint="pasteHint" :error="pasteError">
+        <TextInput :model-value="pasted.text.value" mono :rows="4" :maxlength="PASTED_CHARACTERS_MAX" @update:model-value="pasted.paste" />
+      </Field>
+      <Panel :heading="t(editing ? 'attach.reached' : 'attach.understood')">
+        <TargetFields :model-value="form" :engines="engines" :is-engine-fixed="editing !== null" :engine-note="engineNote" :store="draft?.store" :errors="tried ? errors : {}" />
+      </Panel>
+      <WhatRuns v-if="!editing && form.via.trim() !== ''" :key="`${form.via} ${form.sshConfig}`" :via="form.via.trim()" :ssh-config="form.sshConfig.trim()" @attach="pasted.paste" />
+      <section v-if="!editing && pasted.text.value === ''" class="examples">
+        <h2>{{ t('attach.examples') }}</h2>
+        <Button v-for="each of engines" :key="each.id" class="mono" size="s" @press="pasted.paste(addressOf(each, `localhost:${each.defaultPort}`, false))">{{ addressOf(each, `localhost:${each.defaultPort}`, false) }}</Button>
+      </section>
+    </div>
+    <div v-if="loaded" class="column">
+      <Panel :heading="t('attach.report.title')">
+        <template #tools><Button :busy="doing === 'test'" @press="test">{{ t('attach.test') }}</Button></template>
+        <LoadingState v-if="doing !== null" :rows="3" />
+        <Remedy v-else-if="failure" role="alert" :failure="failure" />
+        <ProbeSteps v-else-if="report" :report="report" :engines="engines" @instead="testInstead" />
+        <p v-else class="faint">{{ tried && answer?.engine === null ? engineNote : t('attach.report.idle') }}</p>
+      </Panel>
+      <Panel v-if="report?.membersFound.length" flush :heading="t('attach.members.title')"><MembersFound :report="report" /></Panel>
+      <Panel>
+        <div class="foot">
+          <Field v-if="!editing" class="name" :label="t('attach.name')"><TextInput v-model="form.name" :placeholder="name" :maxlength="CLUSTER_NAME_CHARACTERS_MAX" /></Field>
+          <Button variant="quiet" @press="router.back()">{{ t('attach.cancel') }}</Button>
+          <Button variant="primary" type="submit" :busy="doing === 'submit'">{{ editing ? t('attach.save') : t('attach.attach') }}</Button>
         </div>
-        <template v-if="form.transport === 'tls'">
-          <PemField v-model="form.ca" :label="t('attach.ca')" :hint="t('attach.caHint')" :error="errorText('ca')" />
-          <PemField v-if="takes('certificate')" v-model="form.certificate" :label="t('attach.certificate')" :hint="t('attach.pemHint')" :error="errorText('certificate')" />
-          <PemField v-if="takes('key')" v-model="form.key" :label="t('attach.key')" :hint="t('attach.pemHint')" :error="errorText('key')" />
-          <Field v-if="takes('serverName')" :label="t('attach.serverName')" :hint="t('attach.serverNameHint')"><TextInput v-model="form.serverName" mono :maxlength="253" /></Field>
-        </template>
-        <Field v-if="takes('user')" :label="t('attach.auth')" inline><Switch v-model="form.withAuth" /></Field>
-        <div v-if="form.withAuth" class="pair">
-          <Field :label="t('attach.user')" required :error="errorText('user')"><TextInput v-model="form.user" :maxlength="256" /></Field>
-          <Field :label="t('attach.password')"><TextInput v-model="form.password" type="password" autocomplete="new-password" :maxlength="4096" /></Field>
-        </div>
-        <p v-if="form.withAuth || form.transport === 'tls'" class="faint">{{ t(`attach.secrets.${system.status?.secretStore ?? 'memory-only'}`) }}</p>
-      </div>
-      <div class="foot">
-        <Button :busy="probe.busy.value" @press="test">{{ probe.busy.value ? t('attach.testing') : t('attach.test') }}</Button>
-        <span class="space" />
-        <Button variant="quiet" @press="router.back()">{{ t('attach.cancel') }}</Button>
-        <Button variant="primary" type="submit" :busy="busy">{{ editing ? t('attach.save') : busy ? t('attach.attaching') : t('attach.attach') }}</Button>
-      </div>
-    </Panel>
-    <Panel class="report" :heading="t('attach.report.title')">
-      <FailureNotice v-if="failure" severity="critical" :words="failure && tellFailure(failure)" />
-      <LoadingState v-else-if="probe.busy.value" :rows="3" />
-      <ProbeSteps v-else-if="probe.value.value" :report="probe.value.value" />
-      <p v-else class="faint">{{ t('attach.report.idle') }}</p>
-    </Panel>
+      </Panel>
+    </div>
   </form>
 </template>
 
 <style scoped>
-.attach { display: grid; grid-template-columns: minmax(0, 5fr) minmax(0, 4fr); gap: var(--space-4); align-items: start; max-width: 1080px; margin: 0 auto; padding: max(var(--space-4), 50vh - 340px) var(--space-4) var(--space-4); }
-.head { grid-column: 1 / -1; }
-.intro { color: var(--text-2); }
-.fields { display: grid; gap: var(--space-4); }
-.choice { display: flex; align-items: center; justify-content: space-between; gap: var(--space-3); }
-.label { font-weight: var(--weight-medium); }
-.pair { display: grid; grid-template-columns: repeat(auto-fit, minmax(180px, 1fr)); gap: var(--space-3); }
-.foot { display: flex; flex-wrap: wrap; gap: var(--space-2); margin: var(--space-4) calc(-1 * var(--space-3)) calc(-1 * var(--space-3)); padding: var(--space-3); border-top: 1px solid var(--line); }
-.space { flex: 1; }
+.attach { display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: var(--space-4); align-items: start; max-width: 1360px; margin: 0 auto; padding: var(--space-4); }
+.head { grid-column: 1 / -1; display: flex; flex-wrap: wrap; align-items: baseline; gap: var(--space-1) var(--space-3); }
+.column { display: grid; grid-template-columns: minmax(0, 1fr); gap: var(--space-4); }
+.examples { display: flex; flex-wrap: wrap; gap: var(--space-2); }
+.examples h2 { width: 100%; }
+.foot { display: flex; flex-wrap: wrap; align-items: flex-end; justify-content: flex-end; gap: var(--space-2); }
+.name { flex: 1 1 160px; }
 @media (max-width: 860px) { .attach { grid-template-columns: minmax(0, 1fr); } }
 </style>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** PEM text: pasted, or read from a file. */
+/** PEM text, pasted or read from a file; or the path of a file that the console reads. */
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { openTextFile } from '../../bridge'
@@ -25,7 +25,7 @@ async function choose(): Promise<void> {
 <template>
   <div class="pem">
     <Field :label="label" :hint="chosen ? t('attach.chosen', { name: chosen }) : hint" :error="error">
-      <TextInput v-model="model" mono :rows="3" :maxlength="PEM_CHARACTERS_MAX" placeholder="-----BEGIN" />
+      <TextInput v-model="model" mono :rows="2" :maxlength="PEM_CHARACTERS_MAX" placeholder="-----BEGIN" />
     </Field>
     <Button class="choose" size="s" @press="choose">{{ t('attach.choose') }}</Button>
   </div>

@@ -1,46 +1,51 @@
 import { describe, expect, it } from 'vitest'
-import { EMPTY_FORM, endpointsOf, errorsOf, formOf, targetOf, type AttachForm } from './model'
+import type { EngineDescription } from '../../../../contract/engines'
+import { EMPTY_FORM, endpointsOf, errorsOf, fieldsOf, formOf, targetOf, usualName, type AttachForm } from './model'
 
 const PEM = '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----'
-const form = (part: Partial<AttachForm>): AttachForm => ({ ...EMPTY_FORM, name: 'orders', endpoints: '127.0.0.1:2379', ...part })
+const KV: EngineDescription = { id: 'kv', name: 'KV', tls: { scheme: 'kvs' }, defaultPort: 7, rules: [], fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'] }
+const SQL: EngineDescription = { ...KV, id: 'sql', defaultUser: 'admin', options: [{ name: 'database', label: { en: '', 'zh-CN': '' }, usual: '' }] }
+const form = (part: Partial<AttachForm>): AttachForm => ({ ...EMPTY_FORM, engine: 'kv', endpoints: '127.0.0.1:2379', ...part })
 
 describe('endpoints', () => {
   it('are parted by lines, commas and blanks, each once', () => {
     expect(endpointsOf('a:1, b:2\n c:3;a:1')).toEqual(['a:1', 'b:2', 'c:3'])
   })
   it.each([
-    ['', { key: 'endpoints' }], ['https://host:2379', { key: 'scheme', text: 'https://host:2379' }], ['host', { key: 'endpoint', text: 'host' }],
-    ['host:0', { key: 'endpoint', text: 'host:0' }], ['host:70000', { key: 'endpoint', text: 'host:70000' }], ['user@host:1', { key: 'endpoint', text: 'user@host:1' }],
-  ])('%j is refused with its reason', (endpoints, error) => expect(errorsOf(form({ endpoints }), true).endpoints).toEqual(error))
-  it.each(['localhost:2379', '[::1]:2379', 'etcd-0.etcd.svc:2379'])('%s is taken', (endpoints) => expect(errorsOf(form({ endpoints }), true)).toEqual({}))
+    ['', { key: 'endpoints' }], ['https://me:secret@host:2379', { key: 'scheme' }], ['host:0', { key: 'endpoint', text: 'host:0' }], ['host:70000', { key: 'endpoint', text: 'host:70000' }],
+  ])('%j is refused with its reason', (endpoints, error) => expect(errorsOf(form({ endpoints }), KV).endpoints).toEqual(error))
+  it.each(['localhost:2379', '[::1]:2379', 'db-0.db.svc'])('%s is taken', (endpoints) => expect(errorsOf(form({ endpoints }), KV)).toEqual({}))
+  it('get the usual port of the engine', () => expect(targetOf(form({ endpoints: 'a, [::1], b:1' }), KV).endpoints).toEqual(['a:7', '[::1]:7', 'b:1']))
 })
 
 describe('TLS', () => {
   it('wants certificate and key together', () => {
-    expect(errorsOf(form({ transport: 'tls', certificate: PEM }), true)).toEqual({ key: { key: 'pair' } })
-    expect(errorsOf(form({ transport: 'tls', key: PEM }), true)).toEqual({ certificate: { key: 'pair' } })
-    expect(errorsOf(form({ transport: 'tls', certificate: PEM, key: PEM }), true)).toEqual({})
+    expect(errorsOf(form({ security: 'full', certificate: PEM }), KV)).toEqual({ key: { key: 'pair' } })
+    expect(errorsOf(form({ security: 'full', key: PEM }), KV)).toEqual({ certificate: { key: 'pair' } })
+    expect(errorsOf(form({ security: 'full', certificate: PEM, key: '/home/me/key.pem' }), KV)).toEqual({})
   })
-  it('wants PEM text', () => expect(errorsOf(form({ transport: 'tls', ca: 'nonsense' }), true)).toEqual({ ca: { key: 'pem' } }))
-  it('is not sent where plain was chosen, even if fields were filled before', () => {
-    expect(targetOf(form({ transport: 'plain', ca: PEM })).tls).toBeNull()
-  })
+  it('wants PEM text or a full path', () => expect(errorsOf(form({ security: 'full', ca: 'ca.pem' }), KV)).toEqual({ ca: { key: 'pem' } }))
+  it('is not sent where plain was chosen, even if fields were filled before', () => expect(targetOf(form({ ca: PEM }), KV).tls).toBeNull())
 })
 
 describe('the target', () => {
   it('holds null for what was left empty, never an empty text', () => {
-    expect(targetOf(form({ transport: 'tls', withAuth: true, user: ' root ', password: ' p ' }))).toEqual({
-      endpoints: ['127.0.0.1:2379'], tls: { ca: null, certificate: null, key: null, serverName: null }, auth: { user: 'root', password: ' p ' },
+    expect(targetOf(form({ security: 'full', user: ' root ', password: ' p ', options: { database: 'shop' } }), KV)).toEqual({
+      engine: 'kv', endpoints: ['127.0.0.1:2379'], tls: { ca: null, certificate: null, key: null, serverName: null }, auth: { user: 'root', password: ' p ' },
     })
   })
-  it('goes through a host only if one is named, by the SSH configuration that it was attached with', () => {
-    expect(targetOf(form({ via: ' db1 ' }))).toMatchObject({ via: 'db1' })
-    expect(targetOf(form({ via: ' ', sshConfig: '/etc/other' }))).not.toHaveProperty('sshConfig')
-    const target = targetOf(form({ via: 'db1', sshConfig: '/etc/other' }))
-    expect(targetOf(formOf(target))).toEqual(target)
+  it('gives a password without a user to the usual user, if the engine has one', () => {
+    const pasted = form(fieldsOf({ draft: { endpoints: ['a:1'], options: { database: 'shop' } }, hasPassword: true }))
+    expect(targetOf(pasted, SQL)).toMatchObject({ auth: { user: 'admin', password: '' }, options: { database: 'shop' } })
+    expect([errorsOf(pasted, SQL), errorsOf(pasted, KV)]).toEqual([{}, { user: { key: 'user' } }])
   })
-  it('comes back into the form without its secrets', () => {
-    const again = formOf({ endpoints: ['a:1', 'b:2'], tls: { ca: PEM, certificate: null, key: null, serverName: 'etcd' }, auth: { user: 'root', password: '' } })
-    expect(again).toMatchObject({ endpoints: 'a:1\nb:2', transport: 'tls', ca: PEM, serverName: 'etcd', withAuth: true, user: 'root', password: '' })
+  it('goes through a host only if one is named, by the SSH configuration that it was attached with', () => {
+    expect(targetOf(form({ via: ' ', sshConfig: '/etc/other' }), KV)).not.toHaveProperty('sshConfig')
+    expect(usualName(form({ via: ' db1 ' }))).toBe('kv-db1')
+  })
+  it('comes back into the form', () => {
+    const target = targetOf(form({ via: 'db1', sshConfig: '/etc/other', security: 'ca', ca: PEM, user: 'me', options: { database: 'shop' } }), SQL)
+    expect(target).toMatchObject({ via: 'db1', tls: { verify: 'ca' } })
+    expect(targetOf(formOf(target), SQL)).toEqual(target)
   })
 })

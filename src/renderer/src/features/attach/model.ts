@@ -1,84 +1,102 @@
 /** What is typed into the form, and the target it stands for. Pure. */
-import type { Target } from '../../../../contract/engines'
+import { targetOfDraft, type Understood } from '../../../../contract/attaching'
+import type { EngineDescription, Target, Verification } from '../../../../contract/engines'
+import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../../contract/fields'
+import { isEndpoint } from '../../composables/engines/endpoint'
 
 export interface AttachForm {
-  /** Empty until the engines are known. */
+  /** Empty: the port is asked. */
   engine: string
+  /** Empty: the cluster is named after its engine and its first host. */
   name: string
   endpoints: string
   /** Empty: the members are reached from here. */
   via: string
   sshConfig: string
-  transport: 'plain' | 'tls'
+  security: 'plain' | Verification
   ca: string
   certificate: string
   key: string
   serverName: string
-  withAuth: boolean
   user: string
   password: string
+  /** The console holds the password of the pasted text, and that one counts. */
+  isPasswordHeld: boolean
+  options: Record<string, string>
 }
-export const EMPTY_FORM: AttachForm = {
-  engine: '', name: '', endpoints: '', via: '', sshConfig: '', transport: 'plain', ca: '', certificate: '', key: '', serverName: '', withAuth: false, user: '', password: '',
+
+/** All that a pasted text can say. The way to the members and the name are the user's own. */
+export const fieldsOf = ({ draft, hasPassword }: Pick<Understood, 'draft' | 'hasPassword'>): Omit<AttachForm, 'name' | 'via' | 'sshConfig' | 'password'> => {
+  const { engine = '', endpoints = [], security = 'plain', ca = '', certificate = '', key = '', serverName = '', user = '', options } = draft
+  return { engine, endpoints: endpoints.join(', '), security, ca, certificate, key, serverName, user, isPasswordHeld: hasPassword, options: { ...options } }
 }
+
+export const EMPTY_FORM: AttachForm = { name: '', via: '', sshConfig: '', password: '', ...fieldsOf({ draft: {}, hasPassword: false }) }
 
 /** What is wrong with a field: a key of attach.errors, with the text it is about. */
 export interface FormError {
-  readonly key: 'name' | 'endpoints' | 'endpoint' | 'scheme' | 'many' | 'pair' | 'pem' | 'user'
+  readonly key: 'endpoints' | 'endpoint' | 'scheme' | 'many' | 'pair' | 'pem' | 'user'
   readonly text?: string
 }
-export type FormErrors = Partial<Record<'name' | 'endpoints' | 'ca' | 'certificate' | 'key' | 'user', FormError>>
+export type FormErrors = Partial<Record<'endpoints' | 'ca' | 'certificate' | 'key' | 'user', FormError>>
 
-const NAME_MAX = 60
 const ENDPOINTS_MAX = 64
-const ENDPOINT = /^(\[[0-9a-fA-F:.%]+\]|[^\s:/@]+):(\d{1,5})$/
-const PORT_MAX = 65_535
 
 export const endpointsOf = (text: string): readonly string[] => [...new Set(text.split(/[\s,;]+/).map((each) => each.trim()).filter(Boolean))]
+
+const withPort = (endpoint: string, port: number): string => (isEndpoint(`${endpoint}:${port}`) ? `${endpoint}:${port}` : endpoint)
 
 function endpointError(text: string): FormError | undefined {
   const endpoints = endpointsOf(text)
   if (endpoints.length === 0) return { key: 'endpoints' }
   if (endpoints.length > ENDPOINTS_MAX) return { key: 'many' }
-  for (const endpoint of endpoints) {
-    if (/^[a-z]+:\/\//i.test(endpoint)) return { key: 'scheme', text: endpoint }
-    const match = ENDPOINT.exec(endpoint)
-    if (!match || Number(match[2]) > PORT_MAX || Number(match[2]) === 0) return { key: 'endpoint', text: endpoint }
-  }
-  return undefined
+  const wrong = endpoints.find((each) => !isEndpoint(withPort(each, 1)))
+  // A whole address may hold a password, and is not repeated.
+  return wrong === undefined ? undefined : /@|:\/\//.test(wrong) ? { key: 'scheme' } : { key: 'endpoint', text: wrong }
 }
 
-const isPem = (text: string): boolean => text.includes('-----BEGIN')
+const isPemOrPath = (text: string): boolean => text.includes('-----BEGIN') || /^(\/|[a-z]:[\\/])/i.test(text)
+const hasPassword = (form: AttachForm): boolean => form.isPasswordHeld || form.password !== ''
 
-/** Nothing for a field that is right. The name counts only where the cluster is new. */
-export function errorsOf(form: AttachForm, named: boolean): FormErrors {
+/** Nothing for a field that is right. `engine` is undefined as long as it is not known. */
+export function errorsOf(form: AttachForm, engine: EngineDescription | undefined): FormErrors {
   const errors: FormErrors = {}
-  const name = form.name.trim()
-  if (named && (name === '' || name.length > NAME_MAX)) errors.name = { key: 'name' }
   const endpoints = endpointError(form.endpoints)
   if (endpoints) errors.endpoints = endpoints
-  if (form.transport === 'tls') {
-    for (const field of ['ca', 'certificate', 'key'] as const) if (form[field].trim() !== '' && !isPem(form[field])) errors[field] = { key: 'pem' }
+  if (form.security !== 'plain') {
+    for (const field of ['ca', 'certificate', 'key'] as const) if (form[field].trim() !== '' && !isPemOrPath(form[field].trim())) errors[field] = { key: 'pem' }
     if ((form.certificate.trim() === '') !== (form.key.trim() === '')) errors[form.key.trim() === '' ? 'key' : 'certificate'] = { key: 'pair' }
   }
-  if (form.withAuth && form.user.trim() === '') errors.user = { key: 'user' }
+  if (engine?.fields.includes('user') && engine.defaultUser === undefined && hasPassword(form) && form.user.trim() === '') errors.user = { key: 'user' }
   return errors
 }
 
-const orNull = (text: string): string | null => (text.trim() === '' ? null : text)
+export const wayOf = ({ via, sshConfig }: AttachForm): Pick<Target, 'via' | 'sshConfig'> =>
+  (via.trim() === '' ? {} : { via: via.trim(), ...(sshConfig.trim() !== '' && { sshConfig: sshConfig.trim() }) })
 
-export function targetOf(form: AttachForm): Target {
+const filled = (entries: readonly (readonly [string, string | undefined])[]): Record<string, string> =>
+  Object.fromEntries(entries.flatMap(([name, text = '']) => (text.trim() === '' ? [] : [[name, text.trim()]])))
+
+/** Holds only what the engine takes. */
+export function targetOf(form: AttachForm, engine: EngineDescription | undefined): Target {
+  const fields = engine?.fields ?? ['ca', 'certificate', 'key', 'serverName']
+  const options = filled((engine?.options ?? []).map(({ name }) => [name, form.options[name]]))
   return {
-    ...(form.engine === '' ? {} : { engine: form.engine }),
-    endpoints: [...endpointsOf(form.endpoints)],
-    tls: form.transport === 'tls' ? { ca: orNull(form.ca), certificate: orNull(form.certificate), key: orNull(form.key), serverName: orNull(form.serverName.trim()) } : null,
-    auth: form.withAuth ? { user: form.user.trim(), password: form.password } : null,
-    ...(form.via.trim() !== '' && { via: form.via.trim(), ...(form.sshConfig !== '' && { sshConfig: form.sshConfig }) }),
+    ...targetOfDraft({
+      ...(engine && { engine: engine.id }), endpoints: endpointsOf(form.endpoints).map((each) => (engine ? withPort(each, engine.defaultPort) : each)), security: form.security,
+      ...filled(fields.flatMap((field) => (field === 'password' ? [] : [[field, form[field]]]))), ...(Object.keys(options).length > 0 && { options }),
+      ...(fields.includes('password') && hasPassword(form) && { password: form.isPasswordHeld ? '' : form.password }),
+    }, engine?.defaultUser),
+    ...wayOf(form),
   }
 }
 
+/** For a cluster that the user does not name. Behind another host, that one says more than an address of its loopback. */
+export const usualName = (form: AttachForm): string =>
+  [form.engine, form.via.trim() || endpointsOf(form.endpoints)[0]?.replace(/:\d+$/, '')].filter(Boolean).join('-').slice(0, CLUSTER_NAME_CHARACTERS_MAX)
+
 /** The form for a target that is already known; its secrets are not in it. */
-export const formOf = (target: Target): AttachForm => ({
-  ...EMPTY_FORM, engine: target.engine ?? '', endpoints: target.endpoints.join('\n'), via: target.via ?? '', sshConfig: target.sshConfig ?? '', transport: target.tls ? 'tls' : 'plain', ca: target.tls?.ca ?? '', certificate: target.tls?.certificate ?? '',
-  serverName: target.tls?.serverName ?? '', withAuth: target.auth !== null, user: target.auth?.user ?? '',
+export const formOf = ({ engine = '', endpoints, via = '', sshConfig = '', tls, auth, options }: Target): AttachForm => ({
+  ...EMPTY_FORM, engine, endpoints: endpoints.join(', '), via, sshConfig, security: tls ? (tls.verify ?? 'full') : 'plain',
+  ca: tls?.ca ?? '', certificate: tls?.certificate ?? '', key: tls?.key ?? '', serverName: tls?.serverName ?? '', user: auth?.user ?? '', options: { ...options },
 })

@@ -2,10 +2,12 @@
 /** One host: its state in words, the way there, what runs on it and how it fares. Opened, it tells each step of the way, and shows its history. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
 import { ChevronRight } from 'lucide-vue-next'
 import type { UsedHost } from '../../../../contract/hosts'
 import { isUnknown, unknown } from '../../../../core/observation'
 import { useClusters, useFormat, useHosts, useTime } from '../../composables'
+import WhatRuns from '../../composables/engines/WhatRuns.vue'
 import { Figure, Sparkline, StateMark } from '../../ui'
 import HostCharts from './HostCharts.vue'
 import { failureOf, hopsOf, type HostState } from './model'
@@ -18,6 +20,7 @@ const emit = defineEmits<{ toggle: [] }>()
 const MARKS = { reached: 'quorate', connecting: 'starting', asking: 'unknown', silent: 'unknown', failed: 'no-quorum', idle: 'stopped' } as const
 const i18n = useI18n()
 const { t } = i18n
+const router = useRouter()
 const format = useFormat()
 const clusters = useClusters()
 const time = useTime()
@@ -66,7 +69,7 @@ const clock = computed(() => {
     <td class="network" :title="network.title"><Figure :label="t('hosts.page.columns.network')" :value="network.value" /></td>
     <td class="clock" :title="clock.title" :class="{ off: clock.isOff }"><Figure :label="t('hosts.page.columns.clock')" :value="clock.value" /></td>
   </tr>
-  <tr v-if="opened"><td :colspan="columns" class="steps"><WayTable :host="host" :hops="hops" :state="state" /><HostCharts :name="host.name" /></td></tr>
+  <tr v-if="opened"><td :colspan="columns" class="steps"><WayTable :host="host" :hops="hops" :state="state" /><WhatRuns class="found" :via="host.name" :ssh-config="host.sshConfig" @attach="router.push({ name: 'attach', query: { address: $event, via: host.name, sshConfig: host.sshConfig } })" /><HostCharts :name="host.name" /></td></tr>
 </template>
 
 <style scoped>
@@ -94,6 +97,7 @@ td.state > :first-child { margin-right: 6px; vertical-align: -2px; }
 .cpu > span { display: flex; align-items: center; justify-content: flex-end; gap: var(--space-2); }
 .cpu > span > :last-child { min-width: 40px; justify-content: flex-end; }
 .off { color: var(--state-risk); font-weight: var(--weight-medium); }
+.found { margin: var(--space-3) 0; max-width: 760px; }
 .steps { padding: var(--space-3); background: var(--surface-1); }
 @media (max-width: 1280px) { .trend { display: none; } }
 @media (max-width: 1180px) { .network { display: none; } }

@@ -62,6 +62,7 @@ function walk(event: KeyboardEvent, by: 1 | -1): void {
     <LoadingState v-if="used === null" />
     <EmptyState v-else-if="rows.length === 0" :title="t('hosts.page.none')" :text="t('hosts.page.noneHint')">
       <Button variant="primary" @press="router.push({ name: 'welcome', query: { on: 'hosts' } })">{{ t('hosts.page.create') }}</Button>
+      <Button @press="router.push('/attach')">{{ t('attach.found.look') }}</Button>
       <Button @press="router.push('/take-up')">{{ t('hosts.takeUp.title') }}</Button>
     </EmptyState>
     <EmptyState v-else-if="shown.length === 0" :title="t('hosts.page.nothingFits')"><Button @press="filter = ''">{{ t('hosts.page.all') }}</Button></EmptyState>

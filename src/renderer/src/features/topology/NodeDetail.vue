@@ -11,6 +11,7 @@ import { actionsFor, isHarsh, type NodeAction } from '../../composables/sandbox/
 import { AgeText, Badge, Button, ClaimText, CopyButton, StaleBadge } from '../../ui'
 import FenceChip from '../../composables/fence/FenceChip.vue'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
+import AttachedMember from './AttachedMember.vue'
 import { extraName, saidBy } from './model'
 import ZoneField from './ZoneField.vue'
 
@@ -71,6 +72,7 @@ const extras = computed(() => [
     </header>
     <p v-if="observation && observation.reachability !== 'ok'" class="reason">{{ t(`topology.reachability.${observation.reachability}`) }}<span v-if="observation.reason" class="said" lang="en">{{ observation.reason }}</span></p>
     <p v-if="!observation" class="reason">{{ t('topology.neverHeard') }}</p>
+    <AttachedMember v-if="observation && viewMs === null" :key="node.id" :observation="observation" />
     <div v-if="actions.length" class="actions" role="toolbar" :aria-label="t('sandbox.actions.label', { name: node.name })">
       <Button v-for="action of actions" :key="action" size="s" :variant="isHarsh(action) ? 'danger' : 'default'" :busy="busy" @press="emit('act', action)">{{ t(`sandbox.actions.${action}`) }}</Button>
     </div>

@@ -2,6 +2,7 @@ import { ENGLISH } from '../../../../../core/observe'
 import { CONSOLE_SENTENCES } from '../../../../../contract/console-sentences'
 import { ENGLISH_WORDS } from '../../../ui'
 import alerting from './alerting'
+import attach from './attach'
 import conflicts from './conflicts'
 import failures from './failures'
 import hosts from './hosts'
@@ -20,4 +21,4 @@ import shell from './shell'
 import simulator from './simulator'
 import vitals from './vitals'
 
-export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, conflicts, failures, many, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }
+export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, attach, conflicts, failures, many, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }

@@ -35,26 +35,6 @@ export default {
     failed: 'The local cluster did not start', started: '{name} was created',
     nameMissing: 'A name has 1 to 60 characters.',
   },
-  attach: {
-    title: 'Attach a cluster', editTitle: 'Credentials of {name}', intro: 'Every member is asked at its own endpoint. Other members are found through the first one that answers.',
-    name: 'Name', namePlaceholder: 'orders', endpoints: 'Endpoints', endpointsHint: 'host:port, one per line or separated by commas',
-    via: 'Through host', viaHint: 'Where only another host reaches the endpoints: its name, as ssh knows it', engine: 'Engine',
-    security: 'Transport', plain: 'Plain', tls: 'TLS',
-    ca: 'Certificate authority', caHint: 'PEM. Left empty, the authorities of this system are used.', certificate: 'Client certificate', key: 'Client key', pemHint: 'PEM',
-    serverName: 'Server name', serverNameHint: 'Where the certificate names another host', choose: 'Choose a file', chosen: '{name} was read.',
-    auth: 'User and password', user: 'User', password: 'Password', secrets: { system: 'Secrets are kept in the secret store of this system.', 'memory-only': 'This system has no secret store: secrets are kept in memory and asked for again after a restart.' },
-    test: 'Test connection', testing: 'Testing', attach: 'Attach', attaching: 'Attaching', cancel: 'Cancel', save: 'Save credentials',
-    report: {
-      title: 'What the test found', ok: '{engine} answers. Members found: {n}.', failed: 'No endpoint answered.', members: 'Members found', step: 'Step', endpoint: 'Endpoint', result: 'Result', passed: 'passed', failedStep: 'failed', cluster: 'Cluster {id}',
-      idle: 'The test asks each endpoint step by step and changes nothing.',
-    },
-    steps: { ssh: 'Host', dns: 'Name', tcp: 'Connection', tls: 'TLS', auth: 'Authentication', status: 'Status', members: 'Members' },
-    errors: {
-      name: 'A name has 1 to 60 characters.', endpoints: 'At least one endpoint is needed.', endpoint: '“{text}” is not host:port.', scheme: '“{text}”: leave out the scheme; choose TLS below instead.', many: 'At most 64 endpoints.',
-      pair: 'Certificate and key are given together or not at all.', pem: 'This is not PEM text: it has no “-----BEGIN” line.', user: 'A user is needed.', file: 'The file was not read',
-    },
-    failed: 'The cluster was not attached', attached: '{name} is attached', saved: 'The credentials of {name} were saved',
-  },
   settings: {
     title: 'Settings', appearance: 'Appearance', theme: 'Theme', themes: { system: 'System', light: 'Light', dark: 'Dark' }, language: 'Language', languages: { system: 'System', en: 'English', 'zh-CN': '简体中文' },
     recording: 'Recording', retention: 'Keep history for', retentionHint: 'Older samples, events and changes are dropped.', days: 'days',

@@ -1,5 +1,6 @@
 import { CHINESE } from '../../../../../contract/zh-CN'
 import alerting from './alerting'
+import attach from './attach'
 import conflicts from './conflicts'
 import failures from './failures'
 import hosts from './hosts'
@@ -19,4 +20,4 @@ import simulator from './simulator'
 import ui from './ui'
 import vitals from './vitals'
 
-export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, conflicts, failures, many, sentences: CHINESE.sentences }
+export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, attach, conflicts, failures, many, sentences: CHINESE.sentences }

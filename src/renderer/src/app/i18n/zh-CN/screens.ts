@@ -36,26 +36,6 @@ export default {
     failed: '本地集群未能启动', started: '{name} 已创建',
     nameMissing: '名称应为 1 到 60 个字符。',
   },
-  attach: {
-    title: '接入集群', editTitle: '{name} 的凭据', intro: '每个成员都在其自己的端点上被询问。其余成员通过首个应答的成员找到。',
-    name: '名称', namePlaceholder: 'orders', endpoints: '端点', endpointsHint: 'host:port，每行一个或以逗号分隔',
-    via: '经由主机', viaHint: '当只有另一台主机能连接这些端点时填写：ssh 所知的主机名', engine: '引擎',
-    security: '传输', plain: '明文', tls: 'TLS',
-    ca: '证书颁发机构', caHint: 'PEM。留空则使用本系统信任的颁发机构。', certificate: '客户端证书', key: '客户端私钥', pemHint: 'PEM',
-    serverName: '服务器名称', serverNameHint: '当证书上的主机名不同时填写', choose: '选择文件', chosen: '已读取 {name}。',
-    auth: '用户名与密码', user: '用户名', password: '密码', secrets: { system: '密钥保存在本系统的密钥存储中。', 'memory-only': '本系统没有密钥存储：密钥仅保存在内存中，重启后需要重新输入。' },
-    test: '测试连接', testing: '正在测试', attach: '接入', attaching: '正在接入', cancel: '取消', save: '保存凭据',
-    report: {
-      title: '测试结果', ok: '{engine} 已应答。找到成员：{n} 个。', failed: '没有端点应答。', members: '找到的成员', step: '步骤', endpoint: '端点', result: '结果', passed: '通过', failedStep: '失败', cluster: '集群 {id}',
-      idle: '测试会逐步询问每个端点，不做任何更改。',
-    },
-    steps: { ssh: '主机', dns: '域名解析', tcp: '连接', tls: 'TLS', auth: '身份验证', status: '状态', members: '成员' },
-    errors: {
-      name: '名称应为 1 到 60 个字符。', endpoints: '至少需要一个端点。', endpoint: '“{text}”不是 host:port。', scheme: '“{text}”：请去掉协议前缀，并在下方选择 TLS。', many: '最多 64 个端点。',
-      pair: '证书和私钥必须同时提供，或都不提供。', pem: '这不是 PEM 文本：缺少“-----BEGIN”行。', user: '需要用户名。', file: '文件未能读取',
-    },
-    failed: '集群未能接入', attached: '{name} 已接入', saved: '{name} 的凭据已保存',
-  },
   settings: {
     title: '设置', appearance: '外观', theme: '主题', themes: { system: '跟随系统', light: '浅色', dark: '深色' }, language: '语言', languages: { system: '跟随系统', en: 'English', 'zh-CN': '简体中文' },
     recording: '记录', retention: '历史保留', retentionHint: '更早的样本、事件和变更会被删除。', days: '天',

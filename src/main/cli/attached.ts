@@ -1,0 +1,70 @@
+/** `quorate cluster attach ADDRESS`, `detach` and `forget`: clusters that others run, on the console that runs on the data directory. */
+import path from 'node:path'
+import { THROUGH_HOST_TIMEOUT_MS } from '../../contract/attaching'
+import type { ClusterInfo } from '../../contract/clusters'
+import type { Target } from '../../contract/engines'
+import { CLUSTER_NAME_CHARACTERS_MAX } from '../../contract/fields'
+import type { ConsoleClient } from '../../wire/client'
+import { EXIT } from './exit-codes'
+import { failed, printable, printed, type Outcome } from './outcome'
+import { withConsole } from './sandbox'
+import { sshOptions, type GivenSshOptions } from './ssh-options'
+import type { AddressTarget } from './target'
+import { throughHost } from './through-host'
+
+const PATIENT = { timeoutMs: THROUGH_HOST_TIMEOUT_MS }
+
+const told = (text: string, { id, name, engine }: ClusterInfo): Outcome => printed(printable(text), EXIT.ok, { cluster: { id, name, engine } })
+
+/** The console runs in another folder than this command. */
+function withFullPaths({ tls, ...target }: Target): Target {
+  const full = (file: string | null): string | null => file && path.resolve(file)
+  return { ...target, tls: tls && { ...tls, ca: full(tls.ca), certificate: full(tls.certificate), key: full(tls.key) } }
+}
+
+async function asksForPassword(client: ConsoleClient, target: Target): Promise<boolean> {
+  const probed = await client.call('engines.probe', { target }, PATIENT)
+  return probed.ok && (probed.value.steps.some(({ step, ok }) => step === 'auth' && !ok) || probed.value.observations.some(({ reachability }) => reachability === 'auth-failed'))
+}
+
+export function attachAddress(dataDirectory: string, { target: given, ifAsked }: AddressTarget, name: string | undefined, ssh: GivenSshOptions): Promise<Outcome> {
+  const target = withFullPaths(given)
+  const attach = (): Promise<Outcome> => withConsole(dataDirectory, async (client) => {
+    const auth = ifAsked !== undefined && (await asksForPassword(client, target)) ? ifAsked : target.auth
+    const attached = await client.call('engines.attach', { name: name ?? `${target.engine ?? ''} ${target.endpoints[0] ?? ''}`.slice(0, CLUSTER_NAME_CHARACTERS_MAX), target: { ...target, auth } }, PATIENT)
+    if (!attached.ok) return failed(attached.error)
+    const held = await client.call('engines.target', { clusterId: attached.value.id })
+    const warning = held.ok && held.value.secretsHeld === 'memory' ? '\nThis console has no secret store. After a restart it asks for the password again.' : ''
+    return told(`${attached.value.name} is attached: ${attached.value.engine}.${warning}`, attached.value)
+  }, { onlyLooks: true })
+  // What these two options allow is written down by a first connection from here, and then holds for the console too.
+  return target.via !== undefined && (ssh.acceptNew === true || ssh.allowCommands === true) ? throughHost(target.via, sshOptions(ssh), dataDirectory, attach) : attach()
+}
+
+function onAttached(dataDirectory: string, name: string, work: (client: ConsoleClient, cluster: ClusterInfo) => Promise<Outcome>): Promise<Outcome> {
+  return withConsole(dataDirectory, async (client) => {
+    const listed = await client.call('clusters.list', {})
+    if (!listed.ok) return failed(listed.error)
+    const attached = listed.value.filter(({ isManaged }) => !isManaged)
+    const found = attached.find((each) => each.id === name) ?? attached.find((each) => each.name === name)
+    const hint = attached.length === 0 ? 'No cluster is attached by its address.' : `These are attached: ${attached.map((each) => each.name).join(', ')}.`
+    return found === undefined ? failed({ code: 'not-found', message: `No attached cluster is called ${name}.`, hint }) : work(client, found)
+  }, { onlyLooks: true })
+}
+
+export const detach = (dataDirectory: string, name: string): Promise<Outcome> => onAttached(dataDirectory, name, async (client, cluster) => {
+  const detached = await client.call('engines.detach', { clusterId: cluster.id })
+  return detached.ok ? told(`${cluster.name} is detached. Its members were not touched.`, cluster) : failed(detached.error)
+})
+
+export const forget = (dataDirectory: string, name: string, member: string): Promise<Outcome> => onAttached(dataDirectory, name, async (client, cluster) => {
+  const view = await client.call('clusters.view', { clusterId: cluster.id })
+  if (!view.ok) return failed(view.error)
+  const { expected } = view.value.moment
+  const [found, another] = expected.filter((each) => [each.id, each.name, each.endpoint].includes(member))
+  const hint = `Name one of ${expected.map((each) => `${each.name} (${each.endpoint})`).join(', ')}.`
+  if (found === undefined) return failed({ code: 'not-found', message: `${cluster.name} has no member ${member}.`, hint })
+  if (another !== undefined) return failed({ code: 'usage', message: `Several members are called ${member}.`, hint })
+  const forgotten = await client.call('engines.forget', { clusterId: cluster.id, nodeId: found.id })
+  return forgotten.ok ? told(`${found.name} is no longer on the list of ${cluster.name}.`, cluster) : failed(forgotten.error)
+})

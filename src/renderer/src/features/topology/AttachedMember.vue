@@ -1,0 +1,42 @@
+<script setup lang="ts">
+/** What can be done about a member of an attached cluster that does not answer. None of it touches the member. */
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import type { NodeObservation } from '../../../../core/observation'
+import { useClusters, useConsole, useEngines, useRequest, useToasts } from '../../composables'
+import AddEndpointDialog from '../../composables/engines/AddEndpointDialog.vue'
+import Remedy from '../../composables/engines/Remedy.vue'
+import { Button } from '../../ui'
+
+const props = defineProps<{ observation: NodeObservation }>()
+const { t } = useI18n()
+const router = useRouter()
+const client = useConsole()
+const clusters = useClusters()
+const toasts = useToasts()
+const engines = useEngines()
+const engine = computed(() => engines.value.find(({ id }) => id === clusters.byId(props.observation.clusterId)?.kind))
+const isAdding = ref(false)
+// The drawer closes as soon as the member is gone, which may be before the answer comes.
+const { run: forget, busy, failure } = useRequest(async () => {
+  const { clusterId, nodeId, name } = props.observation
+  const result = await client.call('engines.forget', { clusterId, nodeId })
+  if (result.ok) toasts.show(t('attach.member.removed', { name }))
+  return result
+})
+</script>
+
+<template>
+  <div v-if="engine && observation.reachability !== 'ok'" class="attached">
+    <Button v-if="observation.reachability === 'auth-failed'" size="s" @press="router.push({ name: 'credentials', params: { clusterId: observation.clusterId } })">{{ t('shell.menu.credentials') }}</Button>
+    <Button size="s" @press="isAdding = true">{{ t('attach.member.other') }}</Button>
+    <Button v-if="engine.forgetsMembers" size="s" variant="danger" :busy="busy" @press="forget()">{{ t('attach.member.remove') }}</Button>
+    <Remedy v-if="failure" role="alert" :failure="failure" />
+    <AddEndpointDialog v-if="isAdding" :cluster-id="observation.clusterId" @close="isAdding = false" />
+  </div>
+</template>
+
+<style scoped>
+.attached { display: flex; flex-wrap: wrap; gap: var(--space-2); }
+</style>
