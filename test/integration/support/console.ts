@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import path from 'node:path'
 import { onTestFinished } from 'vitest'
 import { fail, ok, type Result } from '../../../src/core/base'
@@ -132,12 +131,4 @@ export function leaderOf(derivation: ClusterDerivation): string {
   return leader.value
 }
 
-/** A zombie that its parent has not collected yet is dead. */
-export function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0)
-    return !/^State:\s*Z/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'))
-  } catch {
-    return false
-  }
-}
+export { isAlive } from './alive'

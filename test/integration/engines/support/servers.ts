@@ -4,7 +4,7 @@ import { chmodSync, chownSync, closeSync, existsSync, mkdirSync, mkdtempSync, op
 import os from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
-import { isAlive } from '../../support/console'
+import { isAlive } from '../../support/alive'
 import { until } from '../../support/until'
 
 /** Only patience: a machine may be slow and busy. */
