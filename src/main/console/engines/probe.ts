@@ -106,5 +106,8 @@ export async function withAllMembers(report: ProbeReport, engine: Engine, target
   await orAfter(cluster.discover(), 2 * PROBE_TIMEOUT_MS, undefined)
   const { expected, observations } = cluster.moment()
   cluster.close()
-  return cluster.membership.members.length === 0 ? report : { ...report, membersFound: expected.map(({ id, name, endpoint }) => ({ id, name, endpoint })), observations }
+  if (cluster.membership.members.length === 0) return report
+  const text = `${expected.length === 1 ? '1 member' : `${String(expected.length)} members`}: ${expected.map(({ name }) => name).join(', ')}.`
+  const steps = report.steps.map((step) => (step.step === 'members' && step.ok ? { ...step, text } : step))
+  return { ...report, steps, membersFound: expected.map(({ id, name, endpoint }) => ({ id, name, endpoint })), observations }
 }

@@ -39,7 +39,7 @@ const speaksHttp = ({ greeting }: Expected): boolean => 'path' in greeting
 /** Greets as `asked` expects it, or only listens. A decisive answer closes the line, and so ends the other questions of its round. */
 function hear(line: Line, asked: Expected | null, engines: readonly Expected[]): Promise<Heard> {
   const heard: Heard = { engine: null, kind: 'silent', isConnected: false, speaksTls: false, error: null }
-  const candidates = engines.filter((each) => each === asked || speaksFirst(each))
+  const candidates = engines.filter((each) => asked === null || each === asked || speaksFirst(each))
   const plain = line.plain().once('connect', () => { heard.isConnected = true })
   const socket = line.tlsOptions === null ? plain : line.secure(plain).once('secureConnect', () => { heard.speaksTls = true })
   const timer = setTimeout(() => socket.destroy(), asked === null ? LISTEN_MS : ANSWER_TIMEOUT_MS)

@@ -88,7 +88,7 @@ const fits = (patterns: readonly string[], text: string): boolean => patterns.so
 
 export function leadsOf(engine: Engine, traces: Traces | undefined, { processes, files, listeners }: Seen): readonly Lead[] {
   const portsIn = (texts: readonly string[]): number[] => texts.flatMap((text) => (traces ? [...text.matchAll(new RegExp(traces.port, 'gm'))].map((match) => Number(match[1])) : []))
-  const at = (ports: readonly number[], among: readonly Listener[]): Listener[] => [...new Set(ports)].flatMap((port) => among.find((each) => each.port === port) ?? []).slice(0, PORTS_MAX)
+  const at = (ports: readonly number[], among: readonly Listener[]): Listener[] => [...new Set(ports)].flatMap((port) => among.find((each) => each.port === port && each.host === HERE) ?? among.find((each) => each.port === port) ?? [])
   const usual = files.filter(({ path }) => fits(traces?.files ?? [], path))
   const usualPorts = [...portsIn(usual.map(({ text }) => text)), engine.defaultPort]
   const running = processes.filter(({ name, command }) => fits(traces?.programs ?? [], name) && traces?.command?.test(command) !== false).slice(0, PROCESSES_MAX).map((process): Lead => {
@@ -96,11 +96,11 @@ export function leadsOf(engine: Engine, traces: Traces | undefined, { processes,
     const own = listeners.filter(({ socket, uid }) => (process.sockets.length > 0 ? process.sockets.includes(socket) : uid === process.uid))
     const named = at(portsIn([process.command, ...process.files.map(({ text }) => text)]), own)
     // Ports between members are left alone as long as the one for clients is known.
-    const places = [named, at(usualPorts, own), at(own.map(({ port }) => port).sort((a, b) => a - b), own)].find((each) => each.length > 0) ?? []
+    const places = named.length > 0 ? named : at([...usualPorts, ...own.map(({ port }) => port).sort((a, b) => a - b)], own)
     return { engine, hasProcess: true, file: process.files[0]?.path ?? null, places }
   })
   // A container hides its process; a system without /proc hides all ports too.
-  const open = listeners.length === 0 ? [...new Set(usualPorts)].slice(0, PORTS_MAX).map((port) => ({ host: HERE, port })) : at(usualPorts, listeners)
+  const open = listeners.length === 0 ? [...new Set(usualPorts)].slice(0, PORTS_MAX).map((port) => ({ host: HERE, port })) : at(usualPorts, listeners).slice(0, PORTS_MAX)
   const file = usual[0]?.path ?? null
   return [...running, ...open.map((place) => ({ engine, hasProcess: false, file, places: [place] })), ...(running.length === 0 && file !== null ? [{ engine, hasProcess: false, file, places: [] }] : [])]
 }
@@ -111,13 +111,14 @@ async function confirm(engine: Engine, leads: readonly Lead[], tunnels: Tunnels)
   const findings: Finding[] = []
   for (const { places, hasProcess, file } of leads) {
     let found: Finding = { engine: engine.id, endpoint: null, answers: false, isSecure: false, hasProcess, file }
-    for (const { host, port } of places.filter((each) => !asked.has(each.port))) {
+    for (const [at, { host, port }] of places.filter((each) => !asked.has(each.port)).slice(0, PORTS_MAX).entries()) {
       asked.add(port)
       const endpoint = endpointAt(host, port)
       const answering = await throughTunnel(tunnels, endpoint, (tunnel) => recognise(endpoint, { tls: null, tunnel }, [engine]))
-      // A port that wants a client certificate does not say who it is.
-      if (answering.engine !== null || (answering.isSecure && found.endpoint === null)) found = { ...found, endpoint, answers: answering.engine !== null, isSecure: answering.isSecure }
-      if (found.answers) break
+      // A port that wants a client certificate does not say who it is. Only the likeliest is offered all the same.
+      if (answering.engine === null && !(answering.isSecure && at === 0)) continue
+      found = { ...found, endpoint, answers: answering.engine !== null, isSecure: answering.isSecure }
+      break
     }
     if (found.endpoint !== null || hasProcess || (places.length === 0 && findings.length === 0)) findings.push(found)
   }

@@ -25,7 +25,7 @@ const rows = computed(() => survey.value.value?.map(({ engine: id, endpoint, ans
 </script>
 
 <template>
-  <section class="runs" :aria-label="t('attach.found.title', { host: via })">
+  <section class="survey" :aria-label="t('attach.found.title', { host: via })">
     <p class="ask"><Button :busy="survey.busy.value" @press="survey.run()">{{ t('attach.found.ask') }}</Button><small>{{ t('attach.found.hint', { host: via }) }}</small></p>
     <Remedy v-if="survey.failure.value" role="alert" :failure="survey.failure.value" />
     <p v-else-if="rows?.length === 0" role="status">{{ t('attach.found.none', { host: via }) }}</p>
@@ -39,10 +39,10 @@ const rows = computed(() => survey.value.value?.map(({ engine: id, endpoint, ans
 </template>
 
 <style scoped>
-.runs { display: grid; gap: var(--space-2); }
+.survey { display: grid; gap: var(--space-2); }
 .ask { display: flex; align-items: center; gap: var(--space-3); }
 .ask > :first-child { flex: none; }
-ul { border: 1px solid var(--line); border-radius: var(--radius-m); background: var(--surface-0); }
+ul { border: 1px solid var(--line); border-radius: var(--radius-m); }
 li { display: flex; align-items: center; justify-content: space-between; gap: var(--space-3); min-height: 40px; padding: var(--space-1) var(--space-3); overflow-wrap: anywhere; }
 li + li { border-top: 1px solid var(--line); }
 li > button { flex: none; }
