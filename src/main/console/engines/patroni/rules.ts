@@ -41,12 +41,12 @@ export const RULES: readonly EngineRule[] = [{
   code: 'patroni.asynchronous', severity: 'warning', limit: null, pendingForMs: 15_000, source: 'Quorate',
   words: {
     en: {
-      title: 'Replication became asynchronous', says: 'Synchronous mode is on, but {name} commits without any standby.',
-      cause: 'No standby is fit to confirm, so Patroni has stopped waiting for one.', advice: 'Bring a standby back: until then Patroni promotes none. With synchronous_mode_strict, commits wait instead.',
+      title: 'Replication became asynchronous', says: 'Synchronous mode is on, but no standby confirms the commits of {name}.',
+      cause: 'No standby is fit to confirm, and Patroni then lets commits go on without one.', advice: 'Bring a standby back: until then Patroni promotes none. With synchronous_mode_strict, commits wait instead.',
     },
     'zh-CN': {
-      title: '复制已变为异步', says: '同步模式已开启，但 {name} 提交时不等待任何备库。',
-      cause: '没有可以确认的备库，因此 Patroni 不再等待。', advice: '恢复一个备库：在此之前 Patroni 不会提升任何备库。若开启 synchronous_mode_strict，提交会改为等待。',
+      title: '复制已变为异步', says: '同步模式已开启，但没有备库确认 {name} 的提交。',
+      cause: '没有可以确认的备库，此时 Patroni 会让提交不经确认继续进行。', advice: '恢复一个备库：在此之前 Patroni 不会提升任何备库。若开启 synchronous_mode_strict，提交会改为等待。',
     },
   },
 }, {

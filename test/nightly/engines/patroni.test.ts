@@ -1,0 +1,104 @@
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { PatroniCluster, patroniInstalled } from '../../integration/engines/support/patroni'
+import { Relays } from '../../integration/engines/support/relays'
+import { watch, type Seen } from '../../integration/engines/support/watched'
+import { runHere } from '../../integration/support/command-here'
+import { makeCertificates } from '../../integration/support/etcd-cluster'
+import { temporaryFolder } from '../../integration/support/folders'
+
+const observe = (address: string, ...options: string[]) => runHere('observe', address, '--timeout', '30000', ...options)
+const having = (...codes: string[]) => ({ derivation }: Seen): boolean => codes.every((code) => derivation.issues.some((issue) => issue.code === code))
+
+describe.skipIf(!patroniInstalled())('Patroni', () => {
+  const relays = new Relays()
+  let cluster: PatroniCluster
+  beforeAll(async () => { cluster = await PatroniCluster.start({ through: relays.through }) })
+  afterAll(async () => {
+    await cluster.close()
+    relays.close()
+  })
+  async function watchedWell() {
+    const watched = await watch(cluster.target())
+    await watched.untilSaid(/2 standbys follow/)
+    return watched
+  }
+
+  test('an address under which no member knows itself leads to all three', async () => {
+    await watchedWell()
+    const port = await relays.through('alias', Number(cluster.endpointOf('p2').split(':')[1]))
+    expect(await observe(`patroni://127.0.0.1:${port}`)).toMatchObject({ code: 0, stdout: expect.stringContaining('2 standbys follow') as string })
+  })
+
+  test('a scheduled switchover, a pending restart and a pause are told', async () => {
+    const watched = await watchedWell()
+    const [leader, [candidate = '']] = [await cluster.leader(), await cluster.standbys()]
+    await cluster.call('POST', '/switchover', { leader, candidate, scheduled_at: '2099-01-01T00:00:00+00:00' })
+    await cluster.call('PATCH', '/config', { postgresql: { parameters: { max_connections: 120 } } })
+    await watched.untilSeen('both', having('patroni.switchover', 'patroni.pending-restart'))
+    await cluster.call('PATCH', '/config', { pause: true })
+    await watched.untilSaid(/Automatic failover is paused\.$/)
+    const { stdout } = await observe(`patroni://${cluster.endpointOf('p1')}`)
+    for (const words of [`A switchover is scheduled: 2099-01-01T00:00:00+00:00, ${leader} → ${candidate}.`, 'Patroni is paused', 'needs a restart', `${leader} holds it`]) expect(stdout).toContain(words)
+    await cluster.call('DELETE', '/switchover')
+    await cluster.call('PATCH', '/config', { pause: null, postgresql: { parameters: { max_connections: null } } })
+    await watched.untilWell()
+  })
+
+  test('without its standbys synchronous mode becomes asynchronous, and strict mode stops writes; they stay known', async () => {
+    const watched = await watchedWell()
+    await cluster.call('PATCH', '/config', { synchronous_mode: true })
+    await watched.untilSeen('a synchronous standby', ({ moment }) => cluster.stored('sync').includes('"sync_standby":"p') && moment.observations.some(({ groups }) => groups[0]?.peers.some(({ sync }) => sync === 'sync')))
+    const standbys = await cluster.standbys()
+    for (const name of standbys) await cluster.servers.kill(name)
+    const { moment } = await watched.untilSeen('asynchronous commits', (seen) => having('patroni.asynchronous')(seen) && standbys.every((name) => cluster.stored(`members/${name}`) === ''))
+    expect(moment.expected).toHaveLength(3)
+    await cluster.sql(await cluster.leader(), 'create table unconfirmed ()')
+    await cluster.call('PATCH', '/config', { synchronous_mode_strict: true })
+    await watched.untilSaid(/^Writes have stopped.* waits for 1 standby, and 0 can confirm\./)
+    await cluster.call('PATCH', '/config', { synchronous_mode: null, synchronous_mode_strict: null })
+    for (const name of standbys) cluster.servers.restart(name)
+    await watched.untilWell()
+  })
+
+  test('a primary that is cut off from the store steps down, and another takes over', async () => {
+    const watched = await watchedWell()
+    const leader = await cluster.leader()
+    relays.cut(leader)
+    await watched.untilFiring('patroni.store-unseen')
+    await watched.untilSaid(new RegExp(`^Writes go on\\. (?!${leader})`))
+    relays.heal()
+    await watched.untilWell()
+    expect(await watched.firedSince(0)).not.toContain('patroni.unguarded-primary')
+  })
+
+  test('without the store all members are standbys and still answer', async () => {
+    const watched = await watchedWell()
+    cluster.store.signal('n1', 'SIGSTOP')
+    await watched.untilSeen('three standbys', (seen) => having('patroni.store-unseen', 'no-leader')(seen) && seen.moment.observations.every(({ groups }) => groups[0]?.role === 'standby'))
+    cluster.store.signal('n1', 'SIGCONT')
+    await watched.untilWell()
+  })
+
+  test('a primary whose Patroni is killed runs on beside the new one', async () => {
+    const watched = await watchedWell()
+    const leader = await cluster.leader()
+    await watched.untilSeen('that all know the holder', ({ moment }) => moment.observations.every(({ extras }) => extras['lockHolder'] === leader))
+    cluster.killPatroniAlone(leader)
+    await watched.untilSaid(new RegExp(`^Writes go on\\..* ${leader} has lost the lock, and its PostgreSQL runs on without Patroni\\.`))
+    expect(await cluster.sql(leader, 'select pg_is_in_recovery()')).toBe('f')
+    await cluster.servers.kill(leader)
+    await watched.untilSeen('that it has ended', (seen) => !having('patroni.unguarded-primary')(seen))
+  })
+
+  test('over TLS, with client certificates', async () => {
+    const tls = makeCertificates(temporaryFolder())
+    const secure = await PatroniCluster.start({ tls })
+    onTestFinished(() => secure.close())
+    const [endpoint, files] = [secure.endpointOf('p1'), ['--ca', tls.ca, '--cert', tls.clientCertificate, '--key', tls.clientKey]]
+    await secure.leader()
+    expect((await observe(`patronis://${endpoint}`, ...files)).stdout).toContain('p1 leads (timeline 1)')
+    expect((await observe(`patroni://${endpoint}`)).stderr).toContain('expects TLS')
+    expect((await observe(`patronis://${endpoint}`, '--ca', tls.ca)).stderr).toContain('asks for a client certificate')
+    expect((await observe(`patronis://${cluster.endpointOf(await cluster.leader())}`, ...files)).stderr).toContain('does not speak TLS')
+  })
+})
