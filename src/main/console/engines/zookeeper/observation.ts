@@ -39,10 +39,12 @@ export const COUNTERS = ['Received', ...Object.keys(RULE_OF_RATE)]
 
 const nameOf = (id: string): string => `server.${id}`
 
-/** A server that has no quorum tells nothing else, not even its id. It is the member at its endpoint, or the only one whose endpoint is not known. */
+const onlyOf = (members: readonly KnownMember[]): KnownMember | undefined => (members.length === 1 ? members[0] : undefined)
+
+/** A server that has no quorum does not tell its id. It is the member at its endpoint, or the only one of those not found yet that can be there. */
 export function notServing({ endpoint, known, rttMs }: Asked): Answer {
   const unplaced = known.filter(({ addresses }) => addresses.length === 0)
-  const member = memberAt(known, endpoint) ?? (unplaced.length === 1 ? unplaced[0] : undefined)
+  const member = memberAt(known, endpoint) ?? onlyOf(unplaced.filter(({ notes }) => endpoint.startsWith(`${notes?.['host'] ?? ''}:`))) ?? onlyOf(unplaced)
   const group: GroupObservation = { groupId: GROUP_ID, role: member?.voter === false ? 'observer' : 'candidate', fence: NOT_REPORTED, leaderId: null, members: NOT_REPORTED, log: logWith({}), peers: [] }
   const readings: Reading[] = known.length === 0 ? [{ rule: 'zookeeper.members-unknown', about: null }] : []
   return { clusterId: null, memberId: member?.id ?? null, members: null, said: saidWith({ rttMs, version: NOT_REPORTED, groups: [group], readings, extras: { serving: false } }) }
@@ -67,7 +69,7 @@ function whereOthersAre({ endpoint, isSecure, known }: Asked, { serverId, ensemb
   const addressesOf = (server: Server): string[] => (arePortsOurs && server.endpoint !== null ? [server.endpoint] : [])
   const isPlaced = (server: Server): boolean => server.id === serverId || addressesOf(server).length > 0 || known.some(({ id, addresses }) => id === server.id && addresses.length > 0)
   return {
-    members: servers.map((server) => ({ id: server.id, name: nameOf(server.id), voter: server.voter, addresses: addressesOf(server) })),
+    members: servers.map((server) => ({ id: server.id, name: nameOf(server.id), voter: server.voter, addresses: addressesOf(server), notes: { host: server.host } })),
     hints: servers.filter((server) => !isPlaced(server)).map((server) => endpointAt(server.endpoint === null ? server.host : splitEndpoint(server.endpoint).host, port)),
   }
 }

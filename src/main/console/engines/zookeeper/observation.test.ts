@@ -1,0 +1,86 @@
+import { expect, test } from 'vitest'
+import { played, type Answers } from '../played.fixture'
+import { conf, DYNAMIC, mntr, srvr, STATIC } from './answers.fixture'
+import { ZOOKEEPER } from './description'
+import { answerOf, notServing } from './observation'
+import { configurationOf, ensembleOf, monitorOf, statusOf } from './words'
+
+function server(id: number | string, mode: string, zxid = '0x100000002', { membership = DYNAMIC, monitor = '', isSecure = false } = {}): Answers[string] {
+  const status = statusOf(srvr(mode, zxid))
+  return (endpoint, known) => answerOf({ endpoint, known, isSecure, rttMs: 1 }, {
+    status, configuration: mode === 'standalone' ? null : configurationOf(conf(id, membership)), figures: new Map([...monitorOf(monitor), ...status.figures]), rates: new Map(), refusedWords: [], certificateEndsAtMs: Infinity,
+  })
+}
+const looking: Answers[string] = (endpoint, known) => notServing({ endpoint, known, isSecure: false, rttMs: 1 })
+const ensemble = (options = {}, port = 2181): Answers =>
+  ({ [`zk1:${port}`]: server(1, 'follower', undefined, options), [`zk2:${port}`]: server(2, 'follower', undefined, options), [`zk3:${port}`]: server(3, 'leader', undefined, options) })
+const WELL = 'Writes go on. server.3 leads (epoch 1). 3 of 3 voters agree; can lose 1.'
+
+test.each([['dynamic', DYNAMIC], ['static', STATIC]])('one address leads to all servers of a %s configuration, and they stay known', async (_kind, membership) => {
+  const look = played(ZOOKEEPER, 'zk1:2181')
+  expect(await look(ensemble({ membership }))).toMatchObject({ text: WELL, codes: [] })
+  const { 'zk2:2181': _dead, ...others } = ensemble({ membership })
+  expect(await look(others)).toMatchObject({ text: 'Writes go on. server.3 leads (epoch 1). server.2 refuses connections; losing one more stops writes.', codes: ['node-failed'] })
+})
+
+test('a guessed port that leads nowhere is not taken for a dead server', async () => {
+  expect(await played(ZOOKEEPER, 'zk1:2181')({ 'zk1:2181': server(1, 'follower', undefined, { membership: STATIC }) })).toMatchObject({ state: 'unknown' })
+})
+
+test('with TLS the plain ports of the configuration are not asked', async () => {
+  expect((await played(ZOOKEEPER, 'zk1:2281')(ensemble({ isSecure: true }, 2281))).text).toBe(WELL)
+})
+
+test('after an election the followers are still at a zxid of the old epoch: they agree, and their lag is not 4 billion', async () => {
+  const seen = await played(ZOOKEEPER, 'zk1:2181')({ 'zk1:2181': server(1, 'follower', '0x200000006'), 'zk2:2181': server(2, 'leader', '0x300000000'), 'zk3:2181': server(3, 'follower', '0x200000006') })
+  expect(seen).toMatchObject({ text: 'Writes go on. server.2 leads (epoch 3). 3 of 3 voters agree; can lose 1.', codes: [], lag: [{ entries: { unknown: 'not-supported' } }, { entries: { unknown: 'not-supported' } }] })
+})
+
+test('zxids and ids beyond 2^53 stay exact', async () => {
+  const membership = DYNAMIC.replace('server.3', 'server.9007199254740993')
+  const at = (id: string, mode: string, counter: string) => server(id, mode, `0x7ffffff1${counter}`, { membership })
+  const seen = await played(ZOOKEEPER, 'zk1:2181')({ 'zk1:2181': at('1', 'follower', 'fffffffe'), 'zk2:2181': at('2', 'follower', 'ffffffff'), 'zk3:2181': at('9007199254740993', 'leader', 'ffffffff') })
+  expect(seen).toMatchObject({ leader: { value: '9007199254740993' }, fence: { value: { value: 0x7ffffff1n } }, lag: [{ entries: 1n }, { entries: 0n }] })
+})
+
+test('a hung follower is one issue, and the leader counts it out', async () => {
+  const seen = await played(ZOOKEEPER, 'zk1:2181')({ 'zk1:2181': server(1, 'follower'), 'zk3:2181': server(3, 'leader', undefined, { monitor: mntr(1) }) })
+  expect(seen.codes).toEqual(['node-failed'])
+  expect(seen.moment.observations.at(-1)).toMatchObject({ extras: { syncedFollowers: 1 }, storage: { usedBytes: 182n }, vitals: { 'open-files': 46 } })
+})
+
+test('a server without a quorum answers, and knows no leader', async () => {
+  const look = played(ZOOKEEPER, 'zk1:2181')
+  await look(ensemble())
+  expect(await look({ ...ensemble(), 'zk2:2181': looking })).toMatchObject({ text: 'Writes go on. server.3 leads (epoch 1). server.2 does not follow; losing one more stops writes.', codes: ['members-disagree'] })
+  expect((await look({ 'zk1:2181': looking })).text).toBe('Writes have stopped. 1 of 3 voters answers. server.2, server.3 refuse connections.')
+})
+
+test('at first sight such a server stands under its address, or is the member on its host', async () => {
+  expect(await played(ZOOKEEPER, 'zk1:2181', 'zk2:2181', 'zk3:2181')({ 'zk1:2181': looking })).toMatchObject({ state: 'no-quorum', margin: { answering: 1, voters: 3 } })
+  expect((await played(ZOOKEEPER, 'zk1:2181')({ ...ensemble({ membership: STATIC }), 'zk2:2181': looking })).moment.observations[1]).toMatchObject({ name: 'server.2', reachability: 'ok' })
+})
+
+test('an observer does not vote', async () => {
+  const membership = DYNAMIC.replace('version', 'server.4=[::1]:2888:3888|zk4:2888:3888:observer;[0:0:0:0:0:0:0:0]:2184\nversion')
+  const seen = await played(ZOOKEEPER, 'zk1:2181')({ ...ensemble({ membership }), '[::1]:2184': server(4, 'observer', undefined, { membership }) })
+  expect([seen.text, seen.topology.nodes[3]]).toMatchObject([WELL, { role: 'observer', voter: false }])
+})
+
+test('a server that comes back standalone is no second leader', async () => {
+  const look = played(ZOOKEEPER, 'zk1:2181')
+  await look(ensemble())
+  expect((await look({ ...ensemble(), 'zk2:2181': server(2, 'standalone') })).moment.observations[1]?.reason).toContain('belongs to another cluster (standalone at zk2:2181')
+})
+
+test('published limits hold', async () => {
+  const seen = await played(ZOOKEEPER, 'zk1:2181')({ ...ensemble(), 'zk3:2181': server(3, 'leader', undefined, { monitor: mntr(2).replace('\t182', '\t2147483648') }) })
+  expect(seen.told).toEqual(['The znodes of server.3 hold 2 GiB; the limit is 1 GiB.'])
+})
+
+test('no part of an answer passes for the whole', () => {
+  const whole = srvr('follower', '0x100000002')
+  for (let length = 0; length < whole.length; length += 1) expect(() => statusOf(whole.slice(0, length))).toThrow()
+  for (let length = 0; length <= DYNAMIC.indexOf('version=') + 'version='.length; length += 1) expect(() => ensembleOf(DYNAMIC.slice(0, length))).toThrow()
+  expect(monitorOf('zk_watch_count\t12').size).toBe(0)
+})
