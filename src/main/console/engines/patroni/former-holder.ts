@@ -7,7 +7,7 @@ import { apiOf, holderIn, type Cluster, type Listed } from './pages'
 
 const LOOK_INTERVAL_MS = 5_000
 const LOOK_TIMEOUT_MS = 5_000
-/** GSSENCRequest. PostgreSQL answers it with one letter before any login, and logs nothing if it says N. */
+/** GSSENCRequest. PostgreSQL answers it with one letter before any login. */
 const KNOCK = Buffer.from('0000000804d21630', 'hex')
 
 /** `ask` is given a line to the endpoint. False if it fails or takes too long. */

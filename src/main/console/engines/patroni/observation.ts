@@ -120,7 +120,7 @@ const versionOf = (number: number): string => [Math.floor(number / 10_000), ...(
 export function answerOf(told: Told): Answer {
   const { endpoint, known, own, cluster, rttMs, dateMs, certificateEndsAtMs } = told
   const listed = (cluster?.members ?? []).map((each): KnownMember => ({ id: idOf(each.name), name: each.name, voter: true, addresses: [apiOf(each) ?? []].flat() }))
-  // Before 3.1 a member does not tell its name.
+  // Only later versions than 3.0.2 tell their names.
   const name = own.patroni.name ?? (memberAt(listed, endpoint) ?? memberAt(known, endpoint))?.name ?? null
   const ownId = idOf(name ?? endpoint)
   const members = name === null || listed.some(({ id }) => id === ownId) ? listed : [...listed, { id: ownId, name, voter: true, addresses: [] }]
