@@ -158,8 +158,8 @@ export function authoritativeMembers({ moment, nowMs, thresholds, rosterOf }: Pi
   let best: { fence: bigint; leading: boolean; members: readonly MemberClaim[] } | null = null
   for (const observation of moment.observations) {
     const group = isAnswering(observation, nowMs, thresholds.staleAfterMs) ? mainGroup(observation) : null
-    // A primary forgets its standbys when they die. The leader of an engine that tells no terms still knows its members.
-    if (group === null || isUnknown(group.members) || (group.rule === 'primary' && group.kind !== undefined) || (isUnknown(group.fence) && group.role !== 'leader')) continue
+    // A primary forgets its standbys when they die. Leaders and followers of an engine that tells no terms still know their members.
+    if (group === null || isUnknown(group.members) || (group.rule === 'primary' && group.kind !== undefined) || (isUnknown(group.fence) && group.role !== 'leader' && group.role !== 'follower')) continue
     if (!rosterOf(group.members).ids.has(observation.nodeId)) continue
     const candidate = { fence: isUnknown(group.fence) ? -1n : group.fence.value, leading: leads(group), members: group.members }
     const better = best === null || candidate.fence > best.fence || (candidate.fence === best.fence && candidate.leading && !best.leading)
