@@ -21,8 +21,8 @@ describe.skipIf(!hasRabbitMq())('RabbitMQ', () => {
     for (let count = 0; count < 20; count += 1) await cluster.api('POST', 'exchanges/%2F/amq.default/publish', { properties: {}, routing_key: 'orders', payload: 'x', payload_encoding: 'string' })
     const { untilSeen, untilFiring, untilWell, firedSince } = await watch(cluster.target(SECOND))
 
-    const rows = JSON.parse(await cluster.tool('rabbitmq-queues', FIRST, 'quorum_status', 'orders', '--formatter', 'json')) as [string, unknown][][]
-    const own = rows.map((row) => new Map(row)).map((row) => ['Node Name', 'Raft State', 'Term', 'Log Index', 'Commit Index'].map((column) => row.get(column))).sort()
+    const rows = JSON.parse(await cluster.tool('rabbitmq-queues', FIRST, 'quorum_status', 'orders', '--formatter', 'json')) as Record<string, unknown>[]
+    const own = rows.map((row) => ['Node Name', 'Raft State', 'Term', 'Log Index', 'Commit Index'].map((column) => row[column])).sort()
     expect(own[0]?.[4]).toBeGreaterThan(20)
     await untilSeen(`the values ${JSON.stringify(own)}`, (seen) => JSON.stringify(NODES.map((node) => statusOf(seen, node))) === JSON.stringify(own))
     const well = await untilWell()

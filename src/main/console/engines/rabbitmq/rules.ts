@@ -3,7 +3,7 @@ import type { EngineRule } from '../../../../contract/engines'
 const OPERATOR = 'RabbitMQ, rules of the cluster operator'
 
 export const RULES: readonly EngineRule[] = [{
-  code: 'rabbitmq.memory-alarm', severity: 'critical', limit: null, pendingForMs: 0, source: OPERATOR,
+  code: 'rabbitmq.memory-alarm', severity: 'critical', limit: null, stopsWrites: true, pendingForMs: 0, source: OPERATOR,
   words: {
     en: {
       title: 'Memory alarm', says: '{name} has raised its memory alarm, so all nodes block publishers.',
@@ -15,7 +15,7 @@ export const RULES: readonly EngineRule[] = [{
     },
   },
 }, {
-  code: 'rabbitmq.disk-alarm', severity: 'critical', limit: null, pendingForMs: 0, source: OPERATOR,
+  code: 'rabbitmq.disk-alarm', severity: 'critical', limit: null, stopsWrites: true, pendingForMs: 0, source: OPERATOR,
   words: {
     en: {
       title: 'Disk alarm', says: '{name} has too little free disk space, so all nodes block publishers.',
