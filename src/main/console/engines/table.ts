@@ -3,10 +3,11 @@ import type { EngineDescription, Target } from '../../../contract/engines'
 import type { Engine } from './engine'
 import { ETCD } from './etcd/description'
 import { MARIADB } from './mariadb/description'
+import { NATS } from './nats/description'
+import { PATRONI } from './patroni/description'
 import { POSTGRES } from './postgres/description'
 import { RABBITMQ } from './rabbitmq/description'
 import { REDIS } from './redis/description'
-import { PATRONI } from './patroni/description'
 import { ZOOKEEPER } from './zookeeper/description'
 
 export const ENGINES: readonly [Engine, ...Engine[]] = [
@@ -17,6 +18,7 @@ export const ENGINES: readonly [Engine, ...Engine[]] = [
   { ...PATRONI, driver: () => import('./patroni') },
   { ...ZOOKEEPER, driver: () => import('./zookeeper') },
   { ...MARIADB, driver: () => import('./mariadb') },
+  { ...NATS, driver: () => import('./nats') },
 ]
 
 export const KNOWN_ENGINES: readonly EngineDescription[] = ENGINES.map(({ id, name, tls, defaultPort, fields, options, defaultUser, forgetsMembers, rules }) =>

@@ -1,0 +1,45 @@
+/** What is read from VARZ and JSZ. The client port and the monitoring port give the same records. Pure. */
+import * as v from 'valibot'
+import { MEMBERS_MAX } from '../limits'
+
+export const GROUPS_MAX = 50_000
+const NAME_CHARACTERS_MAX = 256
+/** A server announces one for each of its network interfaces. */
+const ADDRESSES_MAX = 16 * MEMBERS_MAX
+
+const name = v.pipe(v.string(), v.maxLength(NAME_CHARACTERS_MAX))
+const whole = v.pipe(v.union([v.bigint(), v.pipe(v.number(), v.safeInteger())]), v.transform((value) => BigInt(value)))
+const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
+/** Go writes an empty list as null, or leaves it out. */
+const listOf = <Item extends v.GenericSchema>(item: Item, countMax = Infinity) => v.nullish(v.pipe(v.array(item), v.maxLength(countMax)), [])
+
+export const infoSchema = v.object({ server_id: v.pipe(v.string(), v.regex(/^\w{1,64}$/)), auth_required: v.optional(v.boolean()), tls_required: v.optional(v.boolean()), tls_available: v.optional(v.boolean()) })
+export type Info = v.InferOutput<typeof infoSchema>
+
+export const varzSchema = v.object({
+  server_id: name, server_name: v.optional(name), version: name, now: name, port: count, connect_urls: listOf(name, ADDRESSES_MAX), mem: count, slow_consumers: count,
+  /** Other servers of the cluster to which it has a route now. */
+  remotes: count,
+  cluster: v.optional(v.object({ name: v.optional(name) })), gateway: v.optional(v.object({ name: v.optional(name) })), jetstream: v.optional(v.object({ config: v.optional(v.object({})) })),
+})
+export type Varz = v.InferOutput<typeof varzSchema>
+
+const replica = v.object({
+  name, peer: v.optional(name), current: v.boolean(), offline: v.optional(v.boolean()), lag: v.optional(whole, 0),
+  /** Nanoseconds since it was last heard; 0 if it never was. */
+  active: whole,
+})
+export type Replica = v.InferOutput<typeof replica>
+
+const cluster = v.object({ leader: v.optional(name, ''), replicas: listOf(replica, MEMBERS_MAX) })
+export type Cluster = v.InferOutput<typeof cluster>
+
+const consumer = v.object({ name, cluster: v.nullish(cluster), config: v.nullish(v.object({ durable_name: v.optional(name) })) })
+const stream = v.object({ name, cluster: v.nullish(cluster), state: v.object({ last_seq: whole }), consumer_detail: listOf(consumer) })
+
+export const jszSchema = v.object({
+  config: v.object({ max_memory: whole, max_storage: whole }), memory: whole, storage: whole,
+  meta_cluster: v.nullish(v.object({ ...cluster.entries, cluster_size: v.pipe(v.optional(count, 1), v.maxValue(MEMBERS_MAX)) })),
+  account_details: listOf(v.object({ name, stream_detail: listOf(stream) })),
+})
+export type Jsz = v.InferOutput<typeof jszSchema>

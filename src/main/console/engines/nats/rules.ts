@@ -1,0 +1,78 @@
+/** NATS publishes no alerts of its own. */
+import type { EngineRule } from '../../../../contract/engines'
+
+const COMMUNITY = 'Awesome Prometheus alerts, NATS'
+
+export const RULES: readonly EngineRule[] = [{
+  code: 'nats.replica-silent', severity: 'warning', limit: { value: 10_000, unit: 'ms' }, pendingForMs: 10_000, isEffect: true, source: 'Quorate',
+  words: {
+    en: {
+      title: 'A replica is not heard', says: 'A leader has not heard {name} for {valueMs}; the limit is {limitMs}.',
+      cause: 'The route between the servers is cut, or the replica is stuck.', advice: 'Look at /routez of both servers, and at the log of the replica.',
+    },
+    'zh-CN': {
+      title: '副本失联', says: '领导者已有 {valueMs} 未收到 {name} 的消息；上限为 {limitMs}。',
+      cause: '服务器之间的路由中断，或该副本卡住。', advice: '查看两台服务器的 /routez，以及该副本的日志。',
+    },
+  },
+}, {
+  code: 'nats.memory-store', severity: 'warning', limit: { value: 0.8, unit: 'share' }, pendingForMs: 5 * 60_000, source: COMMUNITY,
+  words: {
+    en: {
+      title: 'Memory store nearly full', says: 'Streams use {value} of the memory store of {name}; the limit is {limit}.',
+      cause: 'Streams in memory have no limits, or keep messages for too long.', advice: 'Set limits on the largest streams, or raise max_memory_store.',
+    },
+    'zh-CN': {
+      title: '内存存储将满', says: '流已占用 {name} 内存存储的 {value}；上限为 {limit}。',
+      cause: '内存中的流没有限额，或消息保留时间过长。', advice: '为最大的流设置限额，或调高 max_memory_store。',
+    },
+  },
+}, {
+  code: 'nats.slow-consumers', severity: 'warning', limit: { value: 0, unit: 'count' }, pendingForMs: 3 * 60_000, source: COMMUNITY,
+  words: {
+    en: {
+      title: 'Slow consumers', says: '{name} has lately cut off connections that read too slowly: {value}.',
+      cause: 'A client or a route takes messages more slowly than they come.', advice: 'Look for "Slow Consumer" in the log of the server, and at /connz?sort=pending.',
+    },
+    'zh-CN': {
+      title: '慢消费者', says: '{name} 最近断开了 {value} 个读取过慢的连接。',
+      cause: '某个客户端或路由接收消息的速度跟不上。', advice: '在服务器日志中查找“Slow Consumer”，并查看 /connz?sort=pending。',
+    },
+  },
+}, {
+  code: 'nats.servers-unseen', severity: 'info', limit: null, pendingForMs: 30_000, source: 'Quorate',
+  words: {
+    en: {
+      title: 'Servers were not found', says: 'Quorate has not found {value} of the servers. Give their addresses too, or a client port with a user of the system account.',
+      cause: 'They are down, or their monitoring ports differ. A server does not tell the monitoring ports of the others.', advice: 'Attach the cluster with the addresses of all servers.',
+    },
+    'zh-CN': {
+      title: '未找到部分服务器', says: 'Quorate 未找到其中 {value} 台服务器。请同时给出它们的地址，或给出客户端端口和系统账户的用户。',
+      cause: '它们已停止，或监控端口各不相同。服务器不会告知其他服务器的监控端口。', advice: '用所有服务器的地址接入该集群。',
+    },
+  },
+}, {
+  code: 'nats.streams-unread', severity: 'warning', limit: null, pendingForMs: 30_000, source: 'Quorate',
+  words: {
+    en: {
+      title: 'Streams cannot be read', says: '{name} answers, but has not listed its streams lately.',
+      cause: 'JetStream is stuck on a lock or a slow disk, or the server is overloaded.', advice: 'Ask the server for /jsz and /healthz, and read its log.',
+    },
+    'zh-CN': {
+      title: '无法读取流', says: '{name} 有应答，但最近未列出其流。',
+      cause: 'JetStream 卡在锁或慢磁盘上，或服务器过载。', advice: '请求该服务器的 /jsz 和 /healthz，并查看其日志。',
+    },
+  },
+}, {
+  code: 'nats.groups-cut', severity: 'warning', limit: null, pendingForMs: 0, source: 'Quorate',
+  words: {
+    en: {
+      title: 'Too many groups', says: 'Quorate watches the first {detail} streams and consumers of {name}, and leaves out {value}.',
+      cause: 'The server has more of them than Quorate holds.', advice: 'Delete consumers that are no longer used.',
+    },
+    'zh-CN': {
+      title: '组过多', says: 'Quorate 只监视 {name} 的前 {detail} 个流和消费者，略去了 {value} 个。',
+      cause: '该服务器上的数量超过了 Quorate 的容量。', advice: '删除不再使用的消费者。',
+    },
+  },
+}]

@@ -1,0 +1,100 @@
+/** Three servers of NATS with the stream ORDERS and its consumer billing, each of three replicas, in the account APP. */
+import { once } from 'node:events'
+import { connect } from 'node:net'
+import { createInterface } from 'node:readline'
+import type { Target } from '../../../../src/contract/engines'
+import { freePorts } from '../../support/ports'
+import { until } from '../../support/until'
+import { installed, PATIENCE_MS, Servers } from './servers'
+
+export const NAMES = ['n1', 'n2', 'n3'] as const
+export const MONITOR = { user: 'quorate', password: 'watch-4711' }
+/** They have their names as passwords. */
+export const [APP, ADMIN] = ['app', 'admin']
+/** Without a leader, nobody answers a request. */
+const REQUEST_MS = 3_000
+/** The rights of the README. */
+const ACCOUNTS = `accounts {
+  APP { jetstream: enabled, users: [{ user: ${APP}, password: ${APP} }] }
+  $SYS { users: [
+    { user: ${MONITOR.user}, password: "${MONITOR.password}", permissions: { publish: ["$SYS.REQ.SERVER.*.VARZ", "$SYS.REQ.SERVER.*.JSZ"], subscribe: ["_INBOX.>"] } }
+    { user: ${ADMIN}, password: ${ADMIN} }
+    { user: mute, password: mute, permissions: { publish: ["nothing"] } }
+  ] }
+}`
+
+export const hasNats = (): boolean => installed('nats-server', 'nats-server')
+
+export interface Reply {
+  readonly error?: unknown
+  readonly cluster?: { readonly leader?: string; readonly replicas?: readonly { readonly name: string; readonly current: boolean; readonly lag?: number }[] }
+  readonly state?: { readonly last_seq: number }
+}
+
+export class Nats {
+  readonly servers = new Servers('nats')
+  readonly #ports: readonly number[]
+
+  private constructor(ports: readonly number[]) {
+    this.#ports = ports
+  }
+
+  static async start(): Promise<Nats> {
+    const cluster = new Nats(await freePorts(3 * NAMES.length))
+    try {
+      for (const name of NAMES) cluster.run(name)
+      await cluster.request('$JS.API.STREAM.CREATE.ORDERS', { name: 'ORDERS', subjects: ['orders'], num_replicas: 3 })
+      await cluster.request('$JS.API.CONSUMER.DURABLE.CREATE.ORDERS.billing', { stream_name: 'ORDERS', config: { durable_name: 'billing', ack_policy: 'explicit' } })
+      return cluster
+    } catch (error) {
+      await cluster.close()
+      throw error
+    }
+  }
+
+  endpointOf(name: string, kind: 'client' | 'monitoring' | 'routes' = 'client'): string {
+    return `127.0.0.1:${this.#ports[3 * NAMES.findIndex((each) => each === name) + ['client', 'monitoring', 'routes'].indexOf(kind)] ?? 0}`
+  }
+
+  /** Starts a server. One that is `alone` has no route to the others, and they have none to it. */
+  run(name: string, alone = false): void {
+    const routes = (alone ? ['127.0.0.1:1'] : NAMES.map((each) => this.endpointOf(each, 'routes'))).map((each) => `"nats-route://${each}"`)
+    this.servers.start(name, ['nats-server', '-c', this.servers.file(`${name}.conf`, [
+      `server_name: ${name}`, `listen: ${this.endpointOf(name)}`, `http: ${this.endpointOf(name, 'monitoring')}`, `jetstream { store_dir: "${this.servers.folder(name)}" }`,
+      `cluster { name: east, listen: ${alone ? '"127.0.0.1:-1"' : this.endpointOf(name, 'routes')}, routes: [${routes.join(', ')}] }`, ACCOUNTS,
+    ].join('\n'))])
+  }
+
+  target(name: string = NAMES[0]): Target {
+    return { engine: 'nats', endpoints: [this.endpointOf(name)], tls: null, auth: MONITOR }
+  }
+
+  /** Asks until there is an answer without an error. */
+  request(subject: string, body: object = {}, { at = NAMES[0], user = APP }: { readonly at?: string; readonly user?: string } = {}): Promise<Reply> {
+    return until(`an answer to ${subject}`, PATIENCE_MS, async () => {
+      const reply = await this.#ask(at, user, subject, JSON.stringify(body)).catch(() => null)
+      return reply !== null && reply.error === undefined && reply
+    })
+  }
+
+  breakOne(): Promise<void> {
+    return this.servers.kill(NAMES[2])
+  }
+
+  close(): Promise<void> {
+    return this.servers.close()
+  }
+
+  async #ask(at: string, user: string, subject: string, body: string): Promise<Reply | null> {
+    const socket = connect({ host: '127.0.0.1', port: Number(this.endpointOf(at).split(':')[1]), signal: AbortSignal.timeout(REQUEST_MS) })
+    try {
+      await once(socket, 'connect')
+      const options = JSON.stringify({ verbose: false, headers: true, no_responders: true, user, pass: user })
+      socket.write(`CONNECT ${options}\r\nSUB reply.${socket.localPort} 1\r\nPUB ${subject} reply.${socket.localPort} ${body.length}\r\n${body}\r\n`)
+      for await (const line of createInterface(socket)) if (/^(\{|HMSG)/.test(line)) return line.startsWith('{') ? (JSON.parse(line) as Reply) : null
+      return null
+    } finally {
+      socket.destroy()
+    }
+  }
+}
