@@ -5,9 +5,9 @@
 import { toJson } from '../base'
 import { isUnknown, knownOr, type ClusterMoment, type ExpectedMember, type GroupKind, type GroupObservation } from '../observation'
 import { dataGroups } from './groups'
-import { distanceBetween } from './lag-readings'
+import { distanceBehind } from './lag-readings'
 import { knownData, NOTHING_KNOWN, type KnownData } from './lost-data'
-import { hasPlainRule, isAlike, outliner } from './outline'
+import { digestOf, hasPlainRule, isAlike, outliner } from './outline'
 import { leads } from './survey'
 import type { GroupBrief } from './types'
 
@@ -74,7 +74,7 @@ function outlined(row: GroupRow, silent: ReadonlySet<string>, outlineOf: (word: 
   const ids = [...members].sort()
   const words = ids.map((id) => row.words[row.ids.indexOf(id)] ?? null)
   const fences = words.map((word) => (word === null || isUnknown(word.fence) ? -1n : word.fence.value))
-  const texts = words.map((word, at) => (word === null ? '' : `${fences.filter((other) => other < (fences[at] ?? 0n)).length}${hasPlainRule(word) ? outlineOf(word) : toJson(word)}`))
+  const texts = words.map((word, at) => (word === null ? '' : `${fences.filter((other) => other < (fences[at] ?? 0n)).length} ${hasPlainRule(word) ? outlineOf(word) : toJson(word)}`))
   const kind = said.length === 0 ? row.kind : (said[0]?.kind ?? 'data')
   return { ...row, kind, ids, words, fences: fences.join(), outlines: [kind, ...ids, ...texts].join('\n'), shape: '' }
 }
@@ -82,7 +82,7 @@ function outlined(row: GroupRow, silent: ReadonlySet<string>, outlineOf: (word: 
 function entriesBehind(leader: GroupObservation, id: string, word: GroupObservation | null): number {
   const told = leader.peers.find((peer) => peer.id === id)?.lag.entries
   if (told !== undefined || word === null) return Number(knownOr(told ?? 0n, 0n))
-  const distance = distanceBetween(leader.log.committed, isUnknown(word.log.applied) ? word.log.last : word.log.applied)
+  const distance = distanceBehind(leader.log, word.log)
   return isUnknown(distance) || distance.unit !== 'entries' ? 0 : Number(distance.value)
 }
 
@@ -102,7 +102,7 @@ function marked(row: GroupRow, moment: ClusterMoment, lagEntries: number): Group
     }
   }
   if (row.shape !== '' && marks === row.marks && overLimit === row.overLimit && known === row.known) return row
-  return { ...row, everLed, known, overLimit, marks, shape: `${marks}\n${row.outlines}` }
+  return { ...row, everLed, known, overLimit, marks, shape: marks === '' ? row.outlines : `${marks}\n${row.outlines}` }
 }
 
 /** Calls `put` with each word that is not the very word of before, and with null for each group that is no longer told. */
@@ -136,7 +136,7 @@ export function tableAt(before: GroupTable, moment: ClusterMoment, lagEntries: n
     })
   }
   if (changed.size === 0) return { rows: before.rows, lists, terms }
-  const [rows, outlineOf] = [new Map(before.rows), outliner()]
+  const [rows, outlineOf] = [new Map(before.rows), outliner(digestOf)]
   let hasGrown = false
   for (const [groupId, draft] of changed) {
     const row = draft.shape === '' ? outlined(draft, silent, outlineOf) : draft

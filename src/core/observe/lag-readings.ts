@@ -1,5 +1,5 @@
 /** How far each follower is behind, by the best word there is: the leader's own progress table, else two members' own positions. */
-import type { GroupObservation, Measured, NodeObservation, PeerObservation, Position } from '../observation'
+import type { GroupObservation, LogObservation, Measured, NodeObservation, PeerObservation, Position } from '../observation'
 import { isUnknown, unknown } from '../observation'
 import type { Survey, Voice } from './survey'
 import { compareFences, holdersIn, leads, senderOf } from './survey'
@@ -33,6 +33,10 @@ export function distanceBetween(ahead: Measured<Position>, behind: Measured<Posi
   return { ...counted, value: Object.entries(streams.counts).reduce((sum, [id, count]) => sum + beyond(count, behind.streams?.counts[id] ?? 0n), 0n) }
 }
 
+/** How far a follower is behind, by what it and its leader each say of their own log. */
+export const distanceBehind = (leader: LogObservation, follower: LogObservation): Measured<Position> =>
+  distanceBetween(leader.committedEarlier ?? leader.committed, isUnknown(follower.applied) ? follower.last : follower.applied)
+
 /** The agreed leader where it answers, else the member that says it leads in the highest fence. */
 export function leadingVoice(survey: Survey): (Voice & { readonly group: GroupObservation; readonly observation: NodeObservation }) | null {
   let best: (Voice & { readonly group: GroupObservation; readonly observation: NodeObservation }) | null = null
@@ -65,8 +69,7 @@ function compared(voice: Voice, leader: Voice & { group: GroupObservation; obser
   const none = unknown(voice.answering ? 'not-reported' : 'unreachable')
   const log = voice.group?.log
   const useApplied = log !== undefined && !isUnknown(log.applied)
-  const reached = log === undefined ? none : useApplied ? log.applied : log.last
-  const distance = distanceBetween(leader.group.log.committedEarlier ?? leader.group.log.committed, reached)
+  const distance = log === undefined ? distanceBetween(leader.group.log.committed, none) : distanceBehind(leader.group.log, log)
   const count = (unit: Position['unit']): Measured<bigint> =>
     isUnknown(distance) ? distance : distance.unit === unit ? distance.value : unknown('not-supported')
   return {

@@ -57,6 +57,14 @@ describe('4,180 queues on three brokers', () => {
     expect(deriveOne('gone', busy, DEFAULT_THRESHOLDS, earlier)).toBeNull()
   })
 
+  test('a lag is counted as the engine says, and any field of a word may change its verdict', () => {
+    const word = queueWord('mq1', 0, { committed: 9_100 })
+    const late = at([broker('mq1', mq1.groups.with(0, { ...word, log: { ...word.log, committedEarlier: { unit: 'entries', lineage: 'q0', value: 100n } } })), mq2, mq3])
+    expect(told(late, [calm])).toEqual(told(calm))
+    const saying = (more: Partial<GroupObservation>) => at([mq1, broker('mq2', mq2.groups.with(0, { ...queueWord('mq2', 0), leaderId: unknown('not-reported'), ...more })), mq3])
+    expect([told(saying({}))[0], told(saying({ followsUnnamed: true }), [saying({})])[0]]).toEqual(['at-risk', 'quorate'])
+  })
+
   test('a single look counts a broker that only its queues name', () => {
     expect(told(momentOf([elected(mq1), elected(mq2)], expecting(['mq1', 'mq2'])))[2]).toBe('Writes go on. 4,180 of 4,180 queues cannot lose another member. mq3 does not answer.')
   })
