@@ -71,6 +71,7 @@ export const LAYERS = [
   // Parts of screens that several screens show, drawn with the components.
   ...['consensus', 'drawing', 'engines', 'fence', 'sandbox', 'spans'].map((each) => row(`${R}/composables/${each}`, ['src/contract', 'src/core', `${R}/bridge`, `${R}/composables`, `${R}/ui`], false, ['vue', 'pinia', 'vue-i18n', 'lucide-vue-next'])),
   row(`${R}/composables/incidents`, [...FEATURE_MAY, 'src/wire'], false, VUE),
+  row(`${R}/composables/groups`, FEATURE_MAY, false, VUE),
   row(`${R}/composables/ranking`, FEATURE_MAY, false, VUE),
   // The simulator runs in a worker of the window.
   row(`${R}/features/simulator`, [...FEATURE_MAY, 'src/sim'], false, VUE),

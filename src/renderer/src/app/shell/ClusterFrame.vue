@@ -4,7 +4,9 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../../../../core/protocols'
-import { useClusterMoment, useClusters, useDerivation, useIncidents, useRanking, useSight, useTime } from '../../composables'
+import { useClusterMoment, useClusters, useDerivation, useFormat, useIncidents, useRanking, useSight, useTime } from '../../composables'
+import GroupScope from '../../composables/groups/GroupScope.vue'
+import { kindOf } from '../../composables/groups/noun'
 import NeedMark from '../../composables/ranking/NeedMark.vue'
 import StateSentence from '../../composables/ranking/StateSentence.vue'
 import { Badge, Button, EmptyState, StaleBadge } from '../../ui'
@@ -34,7 +36,16 @@ const stale = computed(() => heardAtMs.value > 0 && time.atMs - heardAtMs.value 
 const open = computed(() => incidents.countOf(props.clusterId))
 const derivation = useDerivation(() => props.clusterId)
 const store = computed(() => derivation.value?.store)
-const tabs = computed(() => pagesOf(cluster.value, store.value !== undefined || router.currentRoute.value.name === 'conflicts'))
+const route = router.currentRoute
+const format = useFormat()
+const totals = computed(() => derivation.value?.totals)
+const tabs = computed(() => pagesOf(cluster.value, store.value !== undefined || route.value.name === 'conflicts', (totals.value?.total ?? 0) > 1 || route.value.name === 'groups'))
+/** These pages speak of one group. The group that the user chose goes with them from one to the other. */
+const OF_ONE_GROUP: readonly unknown[] = ['consensus', 'replication']
+const group = computed({
+  get: () => (typeof route.value.query['group'] === 'string' ? route.value.query['group'] : null),
+  set: (name) => void router.replace({ query: name === null ? {} : { group: name } }),
+})
 </script>
 
 <template>
@@ -56,13 +67,21 @@ const tabs = computed(() => pagesOf(cluster.value, store.value !== undefined || 
         <StateSentence :sentence="status?.sentence" />
       </p>
       <nav class="tabs" :aria-label="t('shell.tabs.label')">
-        <RouterLink v-for="tab in tabs" :key="tab" class="tab" :to="{ name: tab, params: { clusterId } }">
-          {{ t(`shell.tabs.${tab}`) }}<span v-if="tab === 'alerts' && open > 0" class="count">{{ open }}</span>
+        <RouterLink v-for="tab in tabs" :key="tab" class="tab" :to="{ name: tab, params: { clusterId }, query: group !== null && OF_ONE_GROUP.includes(tab) ? { group } : {} }">
+          {{ t(tab === 'groups' && totals ? `groups.tabs.${kindOf(totals)}` : `shell.tabs.${tab}`) }}<span v-if="tab === 'alerts' && open > 0" class="count">{{ open }}</span>
+          <span v-else-if="tab === 'groups' && totals" class="count plain">{{ format.number(totals.total) }}</span>
           <span v-else-if="tab === 'conflicts' && store?.conflicts" class="count mild">{{ store.conflicts }}</span>
         </RouterLink>
       </nav>
     </header>
-    <div class="content"><ErrorBoundary><RouterView /></ErrorBoundary></div>
+    <div class="content">
+      <GroupScope
+        v-slot="{ groupId }" v-model="group" :cluster-id="clusterId" :is-of-one-group="OF_ONE_GROUP.includes(route.name)" :has-charts="route.name === 'replication'"
+        @list="router.push({ name: 'groups', params: { clusterId } })"
+      >
+        <ErrorBoundary><RouterView :key="groupId ?? ''" /></ErrorBoundary>
+      </GroupScope>
+    </div>
   </div>
 </template>
 
@@ -83,5 +102,6 @@ h1 { min-width: 0; overflow-wrap: anywhere; }
 .count { min-width: 17px; padding: 0 4px; border-radius: var(--radius-round); background: var(--state-lost-soft); color: var(--state-lost); font-size: var(--text-s); font-weight: var(--weight-strong); text-align: center; }
 .content { flex: 1; min-height: 0; overflow: auto; }
 @media (max-height: 560px) { .frame { height: auto; } .content { overflow: visible; } }
+.count.plain { padding: 0 6px; color: var(--text-1); background: var(--surface-pressed); }
 .count.mild { color: var(--state-risk); background: var(--state-risk-soft); }
 </style>

@@ -22,7 +22,8 @@ function retry(): void {
   failure.value = null
   attempt.value += 1
 }
-watch(() => route.fullPath, retry)
+// A page that opens a group in its drawer stays as it is.
+watch(() => JSON.stringify([route.path, route.hash, { ...route.query, group: undefined }]), retry)
 const reload = (): void => location.reload()
 </script>
 

@@ -26,7 +26,7 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
   }
   const moments = useMoments()
   const isLeaderless = computed(() => moments.liveMoment(clusterId.value ?? '')?.observations.some(({ groups }) => groups[0]?.store))
-  const pages = computed(() => pagesOf(clusters.byId(clusterId.value), isLeaderless.value))
+  const pages = computed(() => pagesOf(clusters.byId(clusterId.value), isLeaderless.value, (moments.derivationOf(clusterId.value).value?.totals?.total ?? 0) > 1))
 
   useKeys(() => t('shell.keys.window'), (): KeyBinding[] => [
     { keys: 'Mod+Shift+P', text: t('shell.keys.palette'), everywhere: true, run: open.openPalette },

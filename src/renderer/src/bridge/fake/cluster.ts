@@ -5,6 +5,7 @@
 import type { ProtocolName } from '../../../../core/machine'
 import { silentObservation, unknown, type ClusterMoment, type GroupObservation, type LinkObservation, type NodeObservation, type Position, type Vitals } from '../../../../core/observation'
 import { PROTOCOLS } from '../../../../core/protocols'
+import { queuesOf } from './queues'
 
 export interface Outage {
   readonly nodeId: string
@@ -24,6 +25,7 @@ export interface FakeCluster {
   readonly operationsPerSecond: number
   /** The member that is always behind, if any. */
   readonly slow?: string
+  readonly queues?: number
   readonly oldEvents: number
   readonly outages: Outage[]
 }
@@ -121,6 +123,16 @@ function groupOf(cluster: FakeCluster, nodeId: string, { leader, term, entries }
   }
 }
 
+const keptQueues = perVersion<Map<string, readonly GroupObservation[]>>()
+
+function queuesAt(cluster: FakeCluster, queues: number, nodeId: string, atMs: number): readonly GroupObservation[] {
+  const up = idsOf(cluster).filter((id) => !outageOf(cluster, id, atMs))
+  const [known, key] = [keptQueues(cluster, '', () => new Map()), [nodeId, ...up].join()]
+  const words = known.get(key) ?? queuesOf(queues, nodeId, idsOf(cluster), up)
+  known.set(key, words)
+  return words
+}
+
 function observe(cluster: FakeCluster, nodeId: string, at: number, reign: Reign, atMs: number): NodeObservation {
   const { isManaged } = cluster
   const endpoint = `127.0.0.1:${4700 + at}`
@@ -138,7 +150,8 @@ function observe(cluster: FakeCluster, nodeId: string, at: number, reign: Reign,
     }
   })
   return {
-    ...about, links, reachability: 'ok', rttMs: 0.4 + wobble(atMs, at), alarms: [], version: isManaged ? '0.1.0' : '3.5.21', groups: [groupOf(cluster, nodeId, reign, atMs)],
+    ...about, links, reachability: 'ok', rttMs: 0.4 + wobble(atMs, at), alarms: [], version: isManaged ? '0.1.0' : '3.5.21',
+    groups: cluster.queues === undefined ? [groupOf(cluster, nodeId, reign, atMs)] : queuesAt(cluster, cluster.queues, nodeId, atMs),
     storage: { usedBytes: BigInt(reign.entries * ENTRY_BYTES), inUseBytes: unknown('not-reported'), quotaBytes: isManaged ? unknown('not-supported') : 2_147_483_648n }, extras: {},
     vitals: vitalsOf(cluster, at, nodeId === reign.leader, atMs),
   }

@@ -1,8 +1,10 @@
 /** What follows from the moments of a fake cluster, computed when it is asked for: its view, alerts, events and charts. */
 import type { ClusterView } from '../../../../contract/clusters'
+import type { WholeMoment } from '../../../../contract/groups'
 import type { AlertState } from '../../../../contract/health'
 import type { EventFilter, Metric, RecordedEvent, SeriesPoints } from '../../../../contract/history'
-import { DEFAULT_THRESHOLDS, derive, eventsBetween, recall, samplesOf, samplesOfLag, type Earlier } from '../../../../core/observe'
+import type { ClusterMoment } from '../../../../core/observation'
+import { DEFAULT_THRESHOLDS, derive, eventsBetween, recall, samplesOf, samplesOfLag, withShownGroups, type Earlier } from '../../../../core/observe'
 import { changesOf, momentOf, observationsOf, perVersion, type FakeCluster } from './cluster'
 
 const PENDING_MS = 4_000
@@ -17,11 +19,24 @@ const keptEarlier = perVersion<Earlier>()
 const keptIssues = perVersion<ClusterView['derivation']['issues']>()
 const keptEvents = perVersion<readonly RecordedEvent[]>()
 
-export function viewOf(cluster: FakeCluster, atMs: number): ClusterView {
+export function wholeOf(cluster: FakeCluster, atMs: number): WholeMoment {
   const moment = momentOf(cluster, atMs)
   const turns = turnsOf(cluster, atMs)
   const earlier = keptEarlier(cluster, turns.join(), () => recall(turns.map((each) => momentOf(cluster, each))))
-  return { moment, derivation: derive(moment, atMs, DEFAULT_THRESHOLDS, earlier), thresholds: DEFAULT_THRESHOLDS }
+  return { moment, thresholds: DEFAULT_THRESHOLDS, earlier }
+}
+
+export function viewOf(cluster: FakeCluster, atMs: number): ClusterView {
+  const { moment, thresholds, earlier } = wholeOf(cluster, atMs)
+  const derivation = derive(moment, atMs, thresholds, earlier)
+  return { moment: withShownGroups(moment, derivation), derivation, thresholds }
+}
+
+/** A moment as recordings tell it: of many groups, with one or none. */
+export function recordedAt(cluster: FakeCluster, atMs: number, groupId?: string): ClusterMoment {
+  const moment = momentOf(cluster, atMs)
+  if (cluster.queues === undefined) return moment
+  return { ...moment, observations: moment.observations.map((each) => ({ ...each, groups: each.groups.filter((word) => word.groupId === groupId), ...(groupId === undefined && { hasMoreGroups: true }) })) }
 }
 
 export function alertsAt(cluster: FakeCluster, atMs: number): readonly AlertState[] {
@@ -61,7 +76,7 @@ export function fits(event: RecordedEvent, filter: EventFilter): boolean {
 
 export function seriesOf(cluster: FakeCluster, metrics: readonly Metric[], nodeIds: readonly string[] | null, fromMs: number, toMs: number, pointsMax: number): readonly SeriesPoints[] {
   const stepMs = Math.max(1_000, Math.ceil((toMs - fromMs) / pointsMax))
-  const wantsLag = metrics.some((metric) => metric.startsWith('lag-'))
+  const wantsLag = cluster.queues === undefined && metrics.some((metric) => metric.startsWith('lag-'))
   const found = new Map<string, { readonly key: SeriesPoints['key']; readonly atMs: number[]; readonly last: number[] }>()
   for (let atMs = Math.max(fromMs, cluster.bornMs); atMs <= Math.min(toMs, Date.now()); atMs += stepMs) {
     for (const { nodeId, metric, peerId, value } of [...observationsOf(cluster, nodeIds, atMs).flatMap(samplesOf), ...(wantsLag ? samplesOfLag(derive(momentOf(cluster, atMs), atMs)) : [])]) {

@@ -1,7 +1,7 @@
 /** What stands in the fake console at the start: `?fake` or `?fake=fleet`, `?fake=one`, `?fake=empty`, `?fake=thirty`, and so on. */
 import type { Outage } from './cluster'
 
-export type SceneName = 'fleet' | 'one' | 'empty' | 'thirty' | 'hundred' | 'hundreds' | 'thousand' | 'chronicle'
+export type SceneName = 'fleet' | 'one' | 'empty' | 'thirty' | 'hundred' | 'hundreds' | 'thousand' | 'chronicle' | 'queues'
 
 export interface PlannedCluster {
   readonly id: string
@@ -12,6 +12,8 @@ export interface PlannedCluster {
   readonly operationsPerSecond: number
   readonly critical?: boolean
   readonly slow?: string
+  /** How many queues it has. Left out: it is one group. */
+  readonly queues?: number
   /** How many events it has from before its story. */
   readonly oldEvents?: number
   /** Who went and came back, in minutes before now; without `to`: is still away. */
@@ -33,6 +35,7 @@ export const SCENES: Readonly<Record<SceneName, { readonly clusters: readonly Pl
   hundred: { clusters: many(100).map((each) => ({ ...each, nodes: 5, operationsPerSecond: each.operationsPerSecond / 4 })), pastMinutes: 1_500 },
   thousand: { clusters: [{ id: 'large', name: 'Large cluster', nodes: 1_000, operationsPerSecond: 900, story: [{ nodeId: 'n417', kind: 'paused', from: 3 }] }], pastMinutes: 20 },
   chronicle: { clusters: [{ id: 'local', name: 'Local cluster', nodes: 3, operationsPerSecond: 120, oldEvents: 100_000, story: [{ nodeId: 'n1', kind: 'killed', from: 8, to: 7 }] }], pastMinutes: 20 },
+  queues: { clusters: [{ id: 'events', name: 'events', engine: 'Broker 3.10', nodes: 3, queues: 4_180, operationsPerSecond: 120, story: [{ nodeId: 'n2', kind: 'killed', from: 4, to: 2 }] }], pastMinutes: 20 },
   one: { clusters: [{ id: 'local', name: 'Local cluster', nodes: 3, operationsPerSecond: 120 }], pastMinutes: 4 },
   fleet: {
     pastMinutes: 20,

@@ -3,20 +3,22 @@ import { fail, ok, toJson, toPublicJson, type Result } from '../../../../core/ba
 import { SANDBOX_TIMING } from '../../../../contract/agent'
 import { viewChanges, type ClusterInfo, type ClusterView } from '../../../../contract/clusters'
 import { consoleContract, type ConsoleContract } from '../../../../contract/console'
+import { viewIn } from '../../../../contract/groups'
 import type { AlertState } from '../../../../contract/health'
 import { LOAD_DEFAULTS } from '../../../../contract/load'
 import type { SandboxState } from '../../../../contract/sandbox'
 import { isInForce, quietUntilMs, type Silence } from '../../../../contract/silences'
 import { SETTINGS_DEFAULTS, type SystemStatus } from '../../../../contract/system'
+import { listGroups } from '../../../../core/observe'
 import { optionsOf, PROTOCOLS } from '../../../../core/protocols'
 import { channelPair, type Channel } from '../../../../wire/channel'
 import type { Connector } from '../../../../wire/client'
 import type { Handlers, StreamSink } from '../../../../wire/handlers'
 import { serveChannel } from '../../../../wire/serve'
-import { idsOf, momentOf, outageOf, type FakeCluster } from './cluster'
+import { idsOf, outageOf, type FakeCluster } from './cluster'
 import { hostsOf, WAYS } from './hosts'
 import { incidentsOf } from './incidents'
-import { alertsAt, eventsOf, fits, oldEventsOf, seriesOf, viewOf } from './past'
+import { alertsAt, eventsOf, fits, oldEventsOf, recordedAt, seriesOf, viewOf, wholeOf } from './past'
 import { SCENES, type PlannedCluster, type SceneName } from './scenes'
 
 export const TICK_MS = 500
@@ -36,11 +38,11 @@ class World {
   readonly said = new Map<string, Partial<AlertState>>()
   readonly listeners = new Set<() => void>()
 
-  add({ id, name, engine, nodes, operationsPerSecond, critical = false, slow, oldEvents = 0, story = [] }: PlannedCluster, bornMs: number, protocol: FakeCluster['protocol'] = 'raft'): ClusterInfo {
+  add({ id, name, engine, nodes, operationsPerSecond, critical = false, slow, queues, oldEvents = 0, story = [] }: PlannedCluster, bornMs: number, protocol: FakeCluster['protocol'] = 'raft'): ClusterInfo {
     const nowMs = Date.now()
     const outages = story.map(({ nodeId, kind: how, from, to }) => ({ nodeId, kind: how, fromMs: nowMs - from * MINUTE_MS, toMs: to === undefined ? Infinity : nowMs - to * MINUTE_MS }))
     const info: ClusterInfo = { id, name, kind: engine?.split(' ')[0] ?? 'sandbox', isManaged: engine === undefined, engine: engine ?? PROTOCOLS[protocol].title, critical, group: null, createdAtMs: bornMs, paused: false }
-    this.members.push({ info, cluster: { id, isManaged: info.isManaged, protocol, nodes, bornMs, operationsPerSecond, oldEvents, outages, ...(slow === undefined ? {} : { slow }) } })
+    this.members.push({ info, cluster: { id, isManaged: info.isManaged, protocol, nodes, bornMs, operationsPerSecond, oldEvents, outages, ...(slow === undefined ? {} : { slow }), ...(queues === undefined ? {} : { queues }) } })
     return info
   }
 
@@ -118,6 +120,14 @@ function clusterHandlers(world: World): Some {
     'clusters.group': ({ clusterId, group }) => world.on(clusterId, (member) => ((member.info = { ...member.info, group }), null)),
     'clusters.mark': ({ clusterId, critical }) => world.on(clusterId, (member) => ((member.info = { ...member.info, critical }), null)),
     'clusters.view': ({ clusterId }) => world.on(clusterId, ({ cluster }) => viewOf(cluster, Date.now())),
+    'groups.list': ({ clusterId, atMs, ...query }) => world.on(clusterId, ({ cluster }) => {
+      const { moment, thresholds, earlier } = wholeOf(cluster, atMs ?? Date.now())
+      return listGroups(query, moment, thresholds, earlier)
+    }),
+    'groups.view': ({ clusterId, atMs, groupId }) => {
+      const whole = world.on(clusterId, ({ cluster }) => wholeOf(cluster, atMs ?? Date.now()))
+      return whole.ok ? viewIn(whole.value, groupId) : whole
+    },
     'clusters.watch': (_input, sink) => world.watch(sink, infos),
     'clusters.views': (_input, sink) => {
       const told = new Map<string, ClusterView>()
@@ -157,11 +167,11 @@ function pastHandlers(world: World): Some {
       return ok(born.length === 0 ? { fromMs: null, toMs: null } : { fromMs: Math.min(...born), toMs: Date.now() })
     },
     'history.series': ({ clusterId, metrics, nodeIds, fromMs, toMs, pointsMax }) => world.on(clusterId, ({ cluster }) => ({ series: seriesOf(cluster, metrics, nodeIds, fromMs, toMs, pointsMax) })),
-    'history.moment': ({ clusterId, atMs }) => world.on(clusterId, ({ cluster }) => momentOf(cluster, atMs)),
-    'history.recording': ({ clusterId, fromMs, toMs, changesMax }) => world.on(clusterId, ({ cluster }) => {
+    'history.moment': ({ clusterId, atMs }) => world.on(clusterId, ({ cluster }) => recordedAt(cluster, atMs)),
+    'history.recording': ({ clusterId, fromMs, toMs, changesMax, groupId }) => world.on(clusterId, ({ cluster }) => {
       const stepMs = Math.max(1_000, Math.ceil(((toMs - fromMs) * cluster.nodes) / changesMax))
       const times = Array.from({ length: Math.floor((toMs - fromMs) / stepMs) }, (_, at) => fromMs + (at + 1) * stepMs)
-      return { base: momentOf(cluster, fromMs), changes: times.flatMap((atMs) => momentOf(cluster, atMs).observations), completeUntilMs: toMs }
+      return { base: recordedAt(cluster, fromMs, groupId), changes: times.flatMap((atMs) => recordedAt(cluster, atMs, groupId).observations), completeUntilMs: toMs }
     }),
     'history.events': ({ filter, beforeId, limit }) => {
       const told = events(filter)

@@ -11,8 +11,8 @@ export type Say = (key: string, parameters?: Readonly<Record<string, string | nu
 /** Whom each member says it follows, where links are not measured at all; nothing is said of the leader itself. */
 export function followsOf(observations: readonly NodeObservation[]): readonly { readonly from: string; readonly to: string }[] {
   return observations.flatMap((observation) => {
-    const leaderId = observation.reachability === 'ok' ? observation.groups[0]?.leaderId : null
-    return typeof leaderId === 'string' && leaderId !== observation.nodeId ? [{ from: observation.nodeId, to: leaderId }] : []
+    const leaders = new Set(observation.reachability === 'ok' ? observation.groups.map(({ leaderId, purpose }) => (purpose === undefined ? leaderId : null)) : [])
+    return [...leaders].flatMap((leaderId) => (typeof leaderId === 'string' && leaderId !== observation.nodeId ? [{ from: observation.nodeId, to: leaderId }] : []))
   })
 }
 

@@ -17,6 +17,8 @@ export interface Recording {
   readonly untilMs: number
   readonly changes: readonly NodeObservation[]
   readonly checkpoints: readonly Checkpoint[]
+  /** The groups of some member are left out, so that nothing can be derived from it here. */
+  readonly lacksGroups?: boolean
   /** Fetched for a page: it knows what came before the moment that was asked for. */
   readonly isOfStretch?: boolean
 }
@@ -45,7 +47,7 @@ export function createRecording(
     }
     moment = applyChange(moment, change)
   })
-  return { fromMs, untilMs, changes, checkpoints }
+  return { fromMs, untilMs, changes, checkpoints, lacksGroups: [...base.observations, ...changes].some(({ hasMoreGroups }) => hasMoreGroups) }
 }
 
 /** The recording that knows most of this moment. */

@@ -3,7 +3,7 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { NO_LEADER } from '../../../../core/observe'
-import { useClusterMoment, useDerivation, useFailure, useMoments, useSentence, useTime } from '../../composables'
+import { useClusterMoment, useDerivation, useFailure, useSentence, useTime } from '../../composables'
 import { useTimeRange } from '../../composables/charts/useTimeRange'
 import { Button, EmptyState, FailureNotice, LoadingState, Panel, Segmented } from '../../ui'
 import EpochTimelineView from '../../composables/consensus/EpochTimelineView.vue'
@@ -19,14 +19,13 @@ const { t, locale } = useI18n()
 const tellFailure = useFailure()
 const time = useTime()
 const say = useSentence()
-const moments = useMoments()
 const derivation = useDerivation(() => props.clusterId)
 const { moment, status, failure } = useClusterMoment(() => props.clusterId)
 
 const SPANS_MS = [5 * 60_000, 15 * 60_000, 60 * 60_000] as const
 const spanMs = ref<number>(SPANS_MS[0])
 const range = useTimeRange(spanMs, props.clusterId, false)
-const recorded = useTimeline(props.clusterId, range, computed(() => moments.liveMoment(props.clusterId)), computed(() => time.isLive))
+const recorded = useTimeline(props.clusterId, range, computed(() => (time.isLive ? moment.value : null)), computed(() => time.isLive))
 const members = computed(() => derivation.value?.topology.nodes ?? [])
 const nameOf = (id: string): string => members.value.find((member) => member.id === id)?.name ?? id
 const listOf = (ids: readonly string[]): string => new Intl.ListFormat(locale.value).format(ids.map(nameOf))

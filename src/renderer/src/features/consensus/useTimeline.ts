@@ -4,6 +4,7 @@ import type { Failure } from '../../../../core/base'
 import type { ClusterMoment } from '../../../../core/observation'
 import { startTimeline, type EpochTimeline, type TimelineBuilder } from '../../../../core/observe'
 import { useConsole } from '../../composables'
+import { useShownGroup } from '../../composables/moments/moments'
 import type { TimeRange } from '../../composables/consensus/lanes'
 
 const LIMITS = {
@@ -18,6 +19,7 @@ const LIMITS = {
 
 export function useTimeline(clusterId: string, range: Readonly<Ref<TimeRange>>, live: Readonly<Ref<ClusterMoment | null>>, isLive: Readonly<Ref<boolean>>) {
   const client = useConsole()
+  const group = useShownGroup().value
   const timeline = shallowRef<EpochTimeline | null>(null)
   const failure = shallowRef<Failure | null>(null)
   const pending = shallowRef(false)
@@ -42,7 +44,7 @@ export function useTimeline(clusterId: string, range: Readonly<Ref<TimeRange>>, 
     arrived = []
     let building: TimelineBuilder | null = null
     for (let page = 0; page < LIMITS.pagesMax && from < until; page += 1) {
-      const result = await client.call('history.recording', { clusterId, fromMs: from, toMs: until, changesMax: LIMITS.changesMax }, { signal: mine.signal })
+      const result = await client.call('history.recording', { clusterId, fromMs: from, toMs: until, changesMax: LIMITS.changesMax, ...(group && { groupId: group.groupId }) }, { signal: mine.signal })
       if (run !== mine) return
       if (!result.ok) {
         pending.value = false

@@ -33,7 +33,9 @@ const { t, locale } = i18n
 const format = useFormat()
 
 const glyph = computed(() => glyphOf(props.node, new Map(props.process ? [[props.node.id, props.process]] : [])))
-const groups = computed(() => (props.observation ? saidBy(props.observation, props.nameOf) : []))
+/** The list of groups tells of the others. */
+const GROUPS_TOLD_MAX = 3
+const groups = computed(() => (props.observation ? saidBy({ ...props.observation, groups: props.observation.groups.slice(0, GROUPS_TOLD_MAX) }, props.nameOf) : []))
 const actions = computed(() => (props.process ? actionsFor(props.process) : []))
 const claimOf = (value: string | { readonly unknown: string }): { value: string; by: string; atMs: number } | { unknown: string; by: string; atMs: number } => {
   const said = { by: props.node.id, atMs: props.observation?.atMs ?? 0 }
@@ -85,6 +87,7 @@ const extras = computed(() => [
         </template>
       </dl>
     </section>
+    <p v-if="observation && (observation.hasMoreGroups || observation.groups.length > groups.length)" class="faint">{{ t('groups.ofMember') }}</p>
     <section v-if="links.length">
       <h3>{{ t('topology.linksOf', { name: node.name }) }}</h3>
       <ul class="links">

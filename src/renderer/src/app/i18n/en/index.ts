@@ -5,6 +5,7 @@ import alerting from './alerting'
 import attach from './attach'
 import conflicts from './conflicts'
 import failures from './failures'
+import groups from './groups'
 import hosts from './hosts'
 import incidents from './incidents'
 import many from './many'
@@ -21,4 +22,4 @@ import shell from './shell'
 import simulator from './simulator'
 import vitals from './vitals'
 
-export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, attach, conflicts, failures, many, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }
+export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, attach, conflicts, failures, groups, many, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }

@@ -3,6 +3,7 @@ import alerting from './alerting'
 import attach from './attach'
 import conflicts from './conflicts'
 import failures from './failures'
+import groups from './groups'
 import hosts from './hosts'
 import incidents from './incidents'
 import many from './many'
@@ -20,4 +21,4 @@ import simulator from './simulator'
 import ui from './ui'
 import vitals from './vitals'
 
-export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, attach, conflicts, failures, many, sentences: CHINESE.sentences }
+export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, attach, conflicts, failures, groups, many, sentences: CHINESE.sentences }
