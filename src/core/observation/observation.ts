@@ -71,7 +71,7 @@ export interface Position {
 }
 
 /** As the engine itself writes it. */
-export const positionLabel = ({ value, notation, streams }: Position): string =>
+export const positionLabel = ({ value, notation, streams }: Omit<Position, 'unit' | 'lineage'>): string =>
   (notation === 'lsn' ? `${(value >> 32n).toString(16)}/${BigInt.asUintN(32, value).toString(16)}`.toUpperCase() : (streams?.label ?? value.toString()))
 
 export interface MemberClaim {

@@ -98,7 +98,7 @@ export function rememberGroup(earlier: Earlier, moment: ClusterMoment, threshold
   const state = stateOf(survey, earlier)
   const readings = lagReadings(survey)
   const isSlow = ({ rttMs }: { readonly rttMs: Measured<number> }): boolean => !isUnknown(rttMs) && rttMs > thresholds.highLatencyMs
-  const isStrained = readings.some(({ distance }) => (distance ?? 0) > thresholds.lagEntries) || moment.observations.some((each) => isSlow(each) || each.links.some(isSlow) || brokenRules(each, thresholds).some(([, { limit }]) => limit !== null))
+  const isStrained = readings.some(({ entries }) => !isUnknown(entries) && entries > thresholds.lagEntries) || moment.observations.some((each) => isSlow(each) || each.links.some(isSlow) || brokenRules(each, thresholds).some(([, { limit }]) => limit !== null))
   return {
     ...earlier, ...known,
     answeredAtMs: withAnswers(earlier.answeredAtMs, moment), linked: extendLinked(earlier.linked, moment),

@@ -5,8 +5,8 @@ import type { Survey, Voice } from './survey'
 import { compareFences, holdersIn, leads, senderOf } from './survey'
 import type { FollowerLag } from './types'
 
-export interface LagReading {
-  readonly voice: Voice
+export interface LagReading extends Pick<FollowerLag, 'behind' | 'sync' | 'isSubscriber'> {
+  readonly voice: Pick<Voice, 'id' | 'name' | 'answering'>
   readonly by: string
   readonly atMs: number
   readonly stage: FollowerLag['stage']
@@ -56,7 +56,7 @@ const clamp = (value: Measured<bigint>): Measured<bigint> => (isUnknown(value) |
 const distanceOf = (entries: Measured<bigint>, bytes: Measured<bigint>): number | null =>
   !isUnknown(entries) ? Number(entries) : !isUnknown(bytes) ? Number(bytes) : null
 
-function told(voice: Voice, leaderId: string, atMs: number, peer: PeerObservation): LagReading {
+function told(voice: LagReading['voice'], leaderId: string, atMs: number, peer: PeerObservation): LagReading {
   const entries = clamp(peer.lag.entries)
   const bytes = clamp(peer.lag.bytes)
   return {
@@ -84,6 +84,33 @@ function compared(voice: Voice, leader: Voice & { group: GroupObservation; obser
 const toldBy = (sender: Voice | undefined, voice: Voice): LagReading[] =>
   sender?.group?.peers.filter(({ id }) => id === voice.id).slice(0, 1).map((peer) => told(voice, sender.id, sender.observation?.atMs ?? 0, peer)) ?? []
 
+function fedBy(sender: Voice, voice: LagReading['voice'], peer: PeerObservation): LagReading {
+  const end = sender.group?.log.last ?? unknown('not-reported')
+  const behind = Object.entries(peer.stages ?? {}).map(([stage, position]) => {
+    const distance = distanceBetween(end, position)
+    return [stage, isUnknown(distance) ? distance : distance.value] as const
+  })
+  return {
+    ...told(voice, sender.id, sender.observation?.atMs ?? 0, peer),
+    ...(behind.length > 0 && { behind: Object.fromEntries(behind) }), ...(peer.sync && { sync: peer.sync }), ...(peer.isSubscriber && { isSubscriber: true }),
+  }
+}
+
+/** Each standby on the word of the member that feeds it, which may be another standby that follows. Those that nobody can ask come last. */
+function ofStandbys({ voices, byId, reign }: Survey, primary: NonNullable<ReturnType<typeof leadingVoice>>): LagReading[] {
+  const others = voices.filter(({ id }) => id !== primary.id)
+  const feeds = [primary, ...others.filter(({ id }) => reign?.agreeing.has(id))].flatMap((sender) => (sender.group?.peers ?? []).map((peer) => ({ sender, peer })))
+  const members = others.map((voice): LagReading => {
+    const feed = feeds.find(({ sender, peer }) => peer.id === voice.id && sender.id === voice.group?.leaderId) ?? feeds.find(({ peer }) => peer.id === voice.id)
+    if (feed === undefined) return compared(voice, primary)
+    const { sender, peer } = feed
+    // A primary may tell whom it feeds without telling how far.
+    return peer.lag.basis === 'self-report-difference' ? { ...compared(voice, primary), flow: peer.flow, ...(peer.sync && { sync: peer.sync }) } : fedBy(sender, voice, peer)
+  })
+  const strangers = feeds.filter(({ peer }, at) => !byId.has(peer.id) && feeds.findIndex((each) => each.peer.id === peer.id) === at)
+  return [...members, ...strangers.map(({ sender, peer }) => fedBy(sender, { id: peer.id, name: peer.name ?? peer.id, answering: true }, peer))]
+}
+
 /** At most one reading per member; none at all while a leader is missing. */
 export function lagReadings(survey: Survey): LagReading[] {
   const { lineup, rule, voices } = survey
@@ -92,13 +119,12 @@ export function lagReadings(survey: Survey): LagReading[] {
   if (rule === 'last-view') return voices.flatMap((voice) => (survey.view?.agreeing.has(voice.id) === true ? toldBy(voice, voice) : []))
   const leader = leadingVoice(survey)
   if (leader === null) return []
+  if (rule === 'primary') return ofStandbys(survey, leader)
   const peers = new Map(leader.group.peers.map((peer) => [peer.id, peer]))
   return survey.voices
     .filter((voice) => voice.id !== leader.id)
     .map((voice) => {
       const peer = peers.get(voice.id)
-      // A primary may tell whom it feeds without telling how far.
-      if (rule === 'primary' && peer?.lag.basis === 'self-report-difference') return { ...compared(voice, leader), flow: peer.flow }
       return peer === undefined ? compared(voice, leader) : told(voice, leader.id, leader.observation.atMs, peer)
     })
 }

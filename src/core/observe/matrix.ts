@@ -1,11 +1,15 @@
 import type { Claim, Fence, GroupObservation, Measured, Position } from '../observation'
-import { isUnknown, knownOr, unknown } from '../observation'
+import { isUnknown, knownOr, positionLabel, unknown } from '../observation'
 import { distanceBetween, leadingVoice } from './lag-readings'
 import type { Survey, Voice } from './survey'
 import { compareFences, fenceLabel, holdersIn, mainGroup, nameOf } from './survey'
 import type { DisagreementMatrix, MatrixCell, MatrixColumn } from './types'
 
 export const MATRIX_COLUMNS: readonly MatrixColumn[] = ['leader', 'fence', 'members', 'last', 'committed', 'applied', 'age']
+/** A primary and its standbys have no list of members and no committed position to agree on. */
+const PRIMARY_COLUMNS: readonly MatrixColumn[] = ['leader', 'fence', 'last', 'applied', 'age']
+/** A position in bytes counts as behind from this distance on. Less is what a busy primary writes between two answers. */
+const BEHIND_BYTES_MIN = 16n * 1024n * 1024n
 const LEADERLESS_COLUMNS: readonly MatrixColumn[] = ['members', 'age']
 const VIEW_COLUMNS: readonly MatrixColumn[] = ['fence', 'committed', 'age']
 
@@ -89,10 +93,10 @@ function positionVerdict(position: Measured<Position>, reference: Reference): Ma
   if (isUnknown(position) || isUnknown(reference.committed)) return 'none'
   const distance = distanceBetween(reference.committed, position)
   if (isUnknown(distance)) return 'differs'
-  return distance.value > reference.lagEntries ? 'behind' : 'agrees'
+  return distance.value > (distance.unit === 'bytes' ? BEHIND_BYTES_MIN : reference.lagEntries) ? 'behind' : 'agrees'
 }
 
-const positionText = (position: Measured<Position>): Measured<string> => (isUnknown(position) ? position : position.value.toString())
+const positionText = (position: Measured<Position>): Measured<string> => (isUnknown(position) ? position : positionLabel(position))
 
 function cellsOf(survey: Survey, voice: Voice, reference: Reference): MatrixCell[] {
   // A silence that is told anew with every poll is no word of the member.
@@ -128,7 +132,7 @@ function cellsOf(survey: Survey, voice: Voice, reference: Reference): MatrixCell
 /** Who says what. Rows: members; columns: what they say of the leader, the fence, the membership and their own log. */
 export function matrixOf(survey: Survey): DisagreementMatrix {
   const reference = referenceOf(survey)
-  const columns = typeof survey.rule === 'object' ? LEADERLESS_COLUMNS : survey.rule === 'last-view' ? VIEW_COLUMNS : MATRIX_COLUMNS
+  const columns = typeof survey.rule === 'object' ? LEADERLESS_COLUMNS : survey.rule === 'last-view' ? VIEW_COLUMNS : survey.rule === 'primary' ? PRIMARY_COLUMNS : MATRIX_COLUMNS
   return {
     columns,
     rows: holdersIn(survey).map((voice) => ({ nodeId: voice.id, name: voice.name, stale: voice.stale, cells: cellsOf(survey, voice, reference).filter(({ column }) => columns.includes(column)) })),

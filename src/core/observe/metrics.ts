@@ -6,7 +6,7 @@ export const METRICS = [
   'lag-entries', 'lag-bytes', 'lag-seconds', 'silent-ms', 'link-rtt-ms', 'link-bytes-per-second', 'link-messages-per-second',
   'load-operations-per-second', 'load-p50-ms', 'load-p99-ms', 'load-errors-per-second', 'load-unknown-per-second',
   'host-cpu-share', 'host-load', 'host-memory-share', 'host-disk-share', 'host-received-per-second', 'host-sent-per-second', 'host-clock-ms',
-  'updates-on-one-disk', 'open-conflicts',
+  'updates-on-one-disk', 'open-conflicts', 'slot-kept-bytes',
 ] as const
 
 export type MetricName = (typeof METRICS)[number]

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { unknown, type GroupObservation, type NodeObservation, type Reading } from '../observation'
+import { unknown, type GroupObservation, type NodeObservation, type PeerObservation, type Reading } from '../observation'
 import { answered, expecting, momentOf, NOW, peer, silent } from './cluster.fixture'
 import { DEFAULT_THRESHOLDS, derive, say, type Thresholds } from './index'
 
@@ -49,6 +49,15 @@ test('a standby on a dead timeline has words of its own', () => {
 
 test('a standby that cannot be asked is named on the word of its primary', () => {
   expect(seen([member('n1', 'n1', 2, { peers: [{ ...peer('x', 0), name: 'db9' }] })]).text).toContain('It feeds db9, whose address is not known.')
+})
+
+test('each standby is measured by the member that feeds it, also one that cannot be asked', () => {
+  const last = peer('x', 0).position
+  const feeding = (id: string, follows: string, ...peers: PeerObservation[]) => member(id, follows, 2, { peers })
+  const stranger: PeerObservation = { ...peer('x', 30), name: 'db9', sync: 'quorum', stages: { sent: last, applied: peer('x', 30).position } }
+  expect(derive(momentOf([feeding('n1', 'n1', peer('n2', 1), stranger), feeding('n2', 'n1', peer('n3', 7)), member('n3', 'n2')]), NOW).lag).toMatchObject([
+    { nodeId: 'n2', by: 'n1', entries: 1n }, { nodeId: 'n3', by: 'n2', entries: 7n }, { name: 'db9', by: 'n1', sync: 'quorum', behind: { sent: 0n, applied: 30n } },
+  ])
 })
 
 test('a reading is an issue beyond the limit of its rule, once for the whole cluster, and never of a member that is away', () => {

@@ -5,6 +5,9 @@ import { mainGroup } from './survey'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import type { ClusterDerivation, Sample } from './types'
 
+/** Members list first the slots that keep most. */
+const SLOTS_CHARTED_MAX = 16
+
 /** Of a silent peer a member repeats what it knew last. That is no measurement: charts show a gap. */
 const isSilent = ({ silentForMs }: { readonly silentForMs: Measured<number> }): boolean => knownOr(silentForMs, 0) > DEFAULT_THRESHOLDS.staleAfterMs
 
@@ -33,6 +36,7 @@ export function samplesOf(observation: NodeObservation): Sample[] {
     position('applied-index', group.log.applied)
     put('updates-on-one-disk', group.store?.onlyHere.updates)
     put('open-conflicts', group.store?.conflicts.open)
+    for (const { name, keptBytes } of group.slots?.slice(0, SLOTS_CHARTED_MAX) ?? []) put('slot-kept-bytes', keptBytes, name)
     for (const peer of group.peers) {
       put('silent-ms', peer.lag.silentForMs, peer.id)
       if (isSilent(peer.lag)) continue

@@ -1,5 +1,5 @@
 /** What the pure derivations make of a ClusterMoment. Screens, alerts and the command line show these and derive nothing else. */
-import type { Claim, EngineRuleCode, Fence, GroupKind, Lag, Measured, Position, Reachability, Role, Route, StoreObservation } from '../observation'
+import type { Claim, EngineRuleCode, Fence, GroupKind, Lag, Measured, Position, Reachability, Role, Route, Stage, StoreObservation, SyncState } from '../observation'
 import type { MetricName } from './metrics'
 
 /**
@@ -104,18 +104,22 @@ export interface FollowerLag {
   /** Whose word the lag is. */
   readonly by: string
   readonly atMs: number
-  readonly stage: 'sent' | 'written' | 'flushed' | 'applied'
+  readonly stage: Stage
   /** How it was found: told by the leader, computed by the server, or the difference of what two members say of themselves. */
   readonly basis: Lag['basis']
   readonly entries: Measured<bigint>
   readonly bytes: Measured<bigint>
   readonly seconds: Measured<number>
   readonly silentForMs: Measured<number>
-  /** Entries per second by which the lag grows (positive) or shrinks; from earlier moments where given. */
+  /** Entries, or bytes where entries are not known, per second by which the lag grows (positive) or shrinks; from earlier moments where given. */
   readonly trendPerSecond: Measured<number>
   /** When it will have caught up at the present trend. */
   readonly etaSeconds: Measured<number>
   readonly flow: Measured<string>
+  /** How far it is behind `by` at each stage that the engine tells apart, in the unit of the log. */
+  readonly behind?: { readonly [Each in Stage]?: Measured<bigint> }
+  readonly sync?: SyncState
+  readonly isSubscriber?: true
 }
 
 export interface LogPositions {
@@ -347,7 +351,7 @@ export interface ClusterEvent {
 export interface Sample {
   readonly nodeId: string
   readonly metric: MetricName
-  /** For figures about a link or a follower: the other end. */
+  /** For figures about a link or a follower: the other end. Of a slot: its name. */
   readonly peerId?: string
   readonly atMs: number
   readonly value: number

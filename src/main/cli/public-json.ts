@@ -72,7 +72,8 @@ function publicWords({ state, sentence, leader, fence, margin, disagreements, la
     quorumMargin: publicMargin(margin),
     ...(configuration && { configuration: publicConfiguration(configuration) }), ...(store && { store: publicStore(store) }),
     disagreements: disagreements.map(({ about, views }) => ({ about, views: views.map(({ value, nodeIds }) => ({ value, nodeIds })) })),
-    lag: lag.map(({ nodeId, by, stage, entries, bytes, seconds, silentForMs }) => ({ nodeId, by, stage, entries, bytes, seconds, silentForMs })),
+    lag: lag.map(({ nodeId, name, by, stage, entries, bytes, seconds, silentForMs, trendPerSecond, etaSeconds, behind, sync }) =>
+      ({ nodeId, name, by, stage, entries, bytes, seconds, silentForMs, trendPerSecond, etaSeconds, ...(behind && { behind }), ...(sync && { sync }) })),
   }
 }
 

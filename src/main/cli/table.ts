@@ -1,5 +1,5 @@
 /** One round of observations for a person at a terminal. */
-import { isUnknown, type ClusterMoment, type Measured, type NodeObservation, type Position } from '../../core/observation'
+import { isUnknown, positionLabel, type ClusterMoment, type Measured, type NodeObservation, type Position } from '../../core/observation'
 import { countInWords, durationInWords, type ClusterDerivation, type ConfigurationDerivation, type PairLag, type StoreDerivation, type TopologyNode } from '../../core/observe'
 import { inWords } from '../console/words'
 import { printable } from './outcome'
@@ -8,7 +8,7 @@ import type { ClusterIdentity } from './public-json'
 /** How an unknown quantity is typeset everywhere. */
 const UNKNOWN = '?'
 const show = <Value>(value: Measured<Value>, text: (value: Value) => string): string => (isUnknown(value) ? UNKNOWN : text(value))
-const position = (place: Measured<Position>): string => show(place, ({ value }) => value.toString())
+const position = (place: Measured<Position>): string => show(place, positionLabel)
 
 /** Decimal units, one place after the point. */
 export function size(bytes: Measured<bigint>): string {
@@ -27,6 +27,10 @@ export function columns(rows: readonly (readonly string[])[]): string {
 
 const HEADINGS = ['NODE', 'ENDPOINT', 'ANSWER', 'RTT', 'ROLE', 'LEADER', 'EPOCH', 'COMMITTED', 'APPLIED', 'STORAGE', 'VERSION']
 
+/** A standby knows how far its log reaches, and not what is committed. */
+const headingsOf = (observations: readonly NodeObservation[]): string[] =>
+  HEADINGS.map((heading) => (heading === 'COMMITTED' && observations.some(({ groups }) => groups[0]?.rule === 'primary') ? 'WRITTEN' : heading))
+
 function rowOf(observation: NodeObservation, node: TopologyNode | undefined, nameOf: (id: string) => string): readonly string[] {
   const group = observation.groups[0]
   const { reachability, rttMs, name, source, storage, version } = observation
@@ -34,7 +38,7 @@ function rowOf(observation: NodeObservation, node: TopologyNode | undefined, nam
   const role = group.refill !== undefined ? 'refilling' : node?.role === 'witness' ? node.role : (node?.place ?? show(group.role, String))
   const ofLog = [
     show(group.leaderId, (id) => (id === null ? 'none' : nameOf(id))), show(group.fence, ({ kind, value, label }) => `${inWords({ key: `fence.${kind}`, parameters: {} })} ${label ?? value.toString()}`),
-    position(group.log.committed), position(group.log.applied),
+    position(group.rule === 'primary' ? group.log.last : group.log.committed), position(group.log.applied),
   ]
   const hasLog = group.store === undefined && group.purpose === undefined
   return [name, source.endpoint, reachability, show(rttMs, (ms) => `${ms.toFixed(1)} ms`), role, ...ofLog.map((cell) => (hasLog ? cell : '-')), size(storage.usedBytes), show(version, String)]
@@ -53,7 +57,7 @@ function groupLines({ groups, totals }: ClusterDerivation, nameOf: (id: string) 
 
 /** A member of several groups has no single leader, epoch or position. */
 function memberTable(observations: readonly NodeObservation[], { totals, topology }: ClusterDerivation, nameOf: (id: string) => string): string {
-  if (totals?.members.some(({ groups }) => groups > 1) !== true) return columns([HEADINGS, ...observations.map((each) => rowOf(each, topology.nodes.find(({ id }) => id === each.nodeId), nameOf))])
+  if (totals?.members.some(({ groups }) => groups > 1) !== true) return columns([headingsOf(observations), ...observations.map((each) => rowOf(each, topology.nodes.find(({ id }) => id === each.nodeId), nameOf))])
   return columns([['NODE', 'ENDPOINT', 'ANSWER', 'RTT', 'GROUPS', 'LEADS', 'NEEDED BY', 'STORAGE', 'VERSION'], ...observations.map(({ nodeId, name, source, reachability, rttMs, storage, version }) => {
     const { groups = 0, leads = 0, neededBy = 0 } = totals.members.find((each) => each.nodeId === nodeId) ?? {}
     return [name, source.endpoint, reachability, show(rttMs, (ms) => `${ms.toFixed(1)} ms`), ...[groups, leads, neededBy].map(countInWords), size(storage.usedBytes), show(version, String)]
@@ -80,12 +84,21 @@ function storeLines({ pairs, onOneDisk, heldUp }: StoreDerivation, nameOf: (id: 
   ]
 }
 
+const SYNC_WORDS = { sync: 'each commit waits for it', quorum: 'one of those that may confirm a commit', potential: 'steps in if a synchronous one fails', async: 'no commit waits for it' } as const
+
+function slotLines({ observations }: ClusterMoment): string[] {
+  const rows = observations.flatMap(({ name: member, groups }) => groups.flatMap(({ slots = [] }) => slots.map(({ name, kind, isActive, keptBytes, state }) =>
+    ['', name, member, kind, isActive ? 'yes' : 'no', state === 'lost' ? state : `${size(keptBytes)}${state === 'at-risk' ? ', at risk' : ''}`])))
+  return rows.length === 0 ? [] : ['', 'Slots', columns([['', 'SLOT', 'ON', 'KIND', 'IN USE', 'KEEPS'], ...rows])]
+}
+
 function lagLines(derivation: ClusterDerivation, nameOf: (id: string) => string, answering: ReadonlySet<string>): string[] {
   return derivation.lag.map((lag) => {
     // What its leader heard last is old.
-    if (!answering.has(lag.nodeId)) return `  ${lag.name}: does not answer, so how far behind it is is not known`
-    const entries = show(lag.entries, (count) => `${count.toString()} ${count === 1n ? 'entry' : 'entries'} behind`)
-    return `  ${lag.name}: ${entries === UNKNOWN ? 'lag not known' : entries} (${lag.stage}, as told by ${nameOf(lag.by)})`
+    if (!answering.has(lag.nodeId) && derivation.topology.nodes.some(({ id }) => id === lag.nodeId)) return `  ${lag.name}: does not answer, so how far behind it is is not known`
+    const distance = isUnknown(lag.entries) ? size(lag.bytes) : `${lag.entries.toString()} ${lag.entries === 1n ? 'entry' : 'entries'}`
+    const time = isUnknown(lag.entries) && lag.bytes !== 0n && !isUnknown(lag.seconds) && lag.seconds > 0 ? ` and ${durationInWords(lag.seconds * 1_000)}` : ''
+    return `  ${lag.name}: ${distance === UNKNOWN ? 'lag not known' : `${distance}${time} behind`} (${lag.stage}, as told by ${nameOf(lag.by)})${lag.sync === undefined ? '' : `; ${SYNC_WORDS[lag.sync]}`}`
   })
 }
 
@@ -110,6 +123,7 @@ export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment
   if (derivation.configuration) lines.push('', 'Who belongs', ...configurationLines(derivation.configuration, nameOf))
   if (derivation.store) lines.push('', 'Replication', ...storeLines(derivation.store, nameOf))
   else if (derivation.lag.length > 0) lines.push('', `Replication${ofGroup}`, ...lagLines(derivation, nameOf, new Set(moment.observations.flatMap((each) => (each.reachability === 'ok' ? [each.nodeId] : [])))))
+  lines.push(...slotLines(moment))
   const alarms = moment.observations.flatMap((each) => each.alarms.map((alarm) => `  ${each.name}: ${alarm.code}: ${alarm.text}`))
   if (alarms.length > 0) lines.push('', 'Alarms', ...alarms)
   if (derivation.disagreements.length > 0) {

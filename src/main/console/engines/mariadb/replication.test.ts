@@ -40,7 +40,7 @@ test('Seconds_Behind_Master of 0 says nothing while the IO thread is behind, and
 
 test('a stopped SQL thread tells its error without the data, and what it has received and applied', () => {
   const stopped = replica(2, SQL_FAILED)
-  expect(seen(primary(), stopped)).toMatchObject({ lag: [{ seconds: UNKNOWN }], told: ["The SQL thread of db2 has stopped: Error 'Duplicate entry '…' for key 'PRIMARY'' on query."] })
+  expect(seen(primary(), stopped)).toMatchObject({ lag: [{ seconds: UNKNOWN }, { name: 'db3' }], told: ["The SQL thread of db2 has stopped: Error 'Duplicate entry '…' for key 'PRIMARY'' on query."] })
   expect(stopped.said.groups[0]?.log).toMatchObject({ last: { value: 9_007_199_254_741_001n, streams: { label: '0-1-8,7-1-9007199254740993' } }, applied: { value: 7n } })
 })
 
