@@ -90,7 +90,7 @@ type Evidence = (sender: Sender, member: KnownMember) => boolean
 /** What may show that a sender serves a member, the strongest first. */
 function evidenceIn(heard: Heard, id: string): readonly (readonly Evidence[])[] {
   const name: Evidence = (sender, member) => sender.application === noteOf(member, 'application')
-  const slot: Evidence = (sender, member) => (sender.slot ?? '') === noteOf(member, 'slot')
+  const slot: Evidence = (sender, member) => sender.state === 'startup' || (sender.slot ?? '') === noteOf(member, 'slot')
   const host: Evidence = (sender, member) => member.addresses.some((address) => memberAt([member], seenFrom(heard, sender.address, splitEndpoint(address).port)) !== undefined)
   const start: Evidence = (sender, member) => {
     const afterMs = sender.sinceMs - Number(noteOf(member, 'receivesSinceMs') || NaN)

@@ -7,8 +7,8 @@ import { lagWith, logWith, NOT_REPORTED, saidWith } from '../said'
 import { guessesFor, idOf, isOwnHost, membersServed, noteOf, selfOf, strangerOf, upstreamOf, upstreamsOf, type Heard } from './identity'
 import type { Sender, Status } from './questions'
 
-/** A synchronous standby holds commits up if it has not confirmed them, and has said nothing, for this long. */
-const HOLDS_UP_AFTER_MS = 3_000
+/** A standby confirms new WAL at once. One that lacks some and has said nothing for this long hangs. */
+const HANGS_AFTER_MS = 3_000
 /** A slot is at risk when less than this many percent are left of what max_slot_wal_keep_size allows it. */
 const SLOT_SAFE_PERCENT_MIN = 20n
 
@@ -29,6 +29,9 @@ function bytesAfter(status: Status, lsn: bigint | null): Measured<bigint> {
   return end === null || lsn === null ? NOT_REPORTED : end > lsn ? end - lsn : 0n
 }
 
+const hangs = (status: Status, { flushed, repliedAtMs }: Sender): boolean =>
+  (flushed ?? 0n) < (status.primary?.flushed ?? endOf(status) ?? 0n) && status.nowMs - (repliedAtMs ?? status.nowMs) >= HANGS_AFTER_MS
+
 interface Served {
   readonly sender: Sender
   readonly member: KnownMember | undefined
@@ -41,10 +44,12 @@ function peerOf(status: Status, sender: Sender, member: KnownMember | undefined)
   const at = (lsn: bigint | null): Measured<Position> => positionIn(status, told(lsn))
   // pg_receivewal replays nothing.
   const [stage, reached] = sender.replayed === null && sender.flushed !== null ? ['flushed', sender.flushed] as const : ['applied', sender.replayed] as const
+  // The time lag is measured when a standby replies, so that of one that hangs is old.
+  const seconds = hangs(status, sender) ? null : sender.lagSeconds
   return {
     ...(member === undefined ? strangerOf(status, sender) : { id: member.id }), stage, position: at(reached), flow: sender.state, sync: commitsWait(status) ? sender.sync : 'async',
     stages: { sent: at(sender.sent), written: at(sender.written), flushed: at(sender.flushed), applied: at(sender.replayed) },
-    lag: lagWith({ basis: 'leader-progress', bytes: bytesAfter(status, told(reached)), seconds: sender.lagSeconds ?? unknown('not-measured') }),
+    lag: lagWith({ basis: 'leader-progress', bytes: bytesAfter(status, told(reached)), seconds: seconds ?? unknown('not-measured') }),
     ...(sender.isLogical && { isSubscriber: true }),
   }
 }
@@ -54,9 +59,8 @@ const commitsWait = (status: Status): boolean => namesStandbys(status) && !['off
 
 /** A standby that hangs stays in the list until wal_sender_timeout, and no other steps in for it until then. */
 function confirmationOf(status: Status, served: readonly Served[]): Confirmation {
-  const { syncNames, sessions, nowMs, primary } = status
-  const holdsUp = ({ sync, flushed, repliedAtMs }: Sender): boolean => sync !== 'potential' && (sessions.waitingMs ?? 0) >= HOLDS_UP_AFTER_MS
-    && (flushed ?? 0n) < (primary?.flushed ?? 0n) && nowMs - (repliedAtMs ?? nowMs) >= HOLDS_UP_AFTER_MS
+  const { syncNames, sessions } = status
+  const holdsUp = (sender: Sender): boolean => sender.sync !== 'potential' && (sessions.waitingMs ?? 0) >= HANGS_AFTER_MS && hangs(status, sender)
   const listed = served.filter(({ sender }) => sender.sync !== 'async' && ['streaming', 'stopping'].includes(sender.state))
   const able = listed.some(({ sender }) => holdsUp(sender)) ? listed.filter(({ sender }) => sender.sync !== 'potential' && !holdsUp(sender)) : listed
   return { count: Number(/^\s*(?:first|any)?\s*(\d{1,9})\s*\(/i.exec(syncNames)?.[1] ?? 1), among: able.map(({ peer }) => peer.id) }
@@ -117,6 +121,7 @@ function groupOf(status: Status, leaderId: GroupObservation['leaderId'], served:
 }
 
 export interface Mapped extends Answer {
+  readonly memberId: string
   /** A standby that is no known member runs on the machine of this server. */
   readonly hasNeighbour: boolean
 }
@@ -129,7 +134,7 @@ export function answerOf(heard: Heard, measured: Pick<Answer['said'], 'rttMs' | 
   const self = selfOf(heard, id, members)
   const served = status.senders.map((sender): Served => ({ sender, member: members.get(sender), peer: peerOf(status, sender, members.get(sender)) }))
   const unknowns = status.senders.filter((sender) => !sender.isLogical && !members.has(sender))
-  const leaderId = status.primary !== null ? id : status.receiver === null ? null : (upstreamOf(heard, id)?.id ?? unknown('unreachable'))
+  const leaderId = status.primary !== null ? id : status.receiver?.isStreaming !== true ? null : (upstreamOf(heard, id)?.id ?? unknown('unreachable'))
   const group = groupOf(status, leaderId, served)
   const upstreams = typeof leaderId === 'string' ? [] : upstreamsOf(heard)
   return {

@@ -52,14 +52,14 @@ export const STATUS = json(`select
       (select max(substr(name, 1, 8) collate "C") from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'),
       (select lpad(upper(to_hex(greatest(timeline_id, min_recovery_end_timeline))), 8, '0') from pg_control_checkpoint(), pg_control_recovery()))) as timeline
     where pg_is_in_recovery()`)} as standby,
-  ${one(`select sender_host as host, sender_port as port, slot_name as slot, (select ${ms('backend_start')} from pg_stat_get_activity(receiver.pid)) as "sinceMs"
-    from pg_stat_wal_receiver receiver where status = 'streaming'`)} as receiver,
+  ${one(`select sender_host as host, sender_port as port, slot_name as slot, (select ${ms('backend_start')} from pg_stat_get_activity(receiver.pid)) as "sinceMs",
+    status = 'streaming' as "isStreaming" from pg_stat_wal_receiver receiver`)} as receiver,
   ${all(`select application_name as application, host(client_addr) as address, ${ms('backend_start')} as "sinceMs", state, sync_state as sync, slot_name as slot,
     coalesce(slot_type = 'logical', false) as "isLogical", sent_lsn as sent, write_lsn as written, flush_lsn as flushed, replay_lsn as replayed,
     extract(epoch from replay_lag) as "lagSeconds", ${ms('reply_time')} as "repliedAtMs"
     from pg_stat_replication left join pg_replication_slots on active_pid = pid where state <> 'backup' and application_name <> 'pg_basebackup' order by backend_start`)} as senders,
   ${all(`select slot_name as name, slot_type as kind, database, active as "isActive", restart_lsn as restart, to_jsonb(slot) ->> 'wal_status' as status,
-    to_jsonb(slot) ->> 'safe_wal_size' as "safeBytes" from pg_replication_slots slot where not temporary order by restart_lsn nulls first, slot_name`)} as slots,
+    to_jsonb(slot) ->> 'safe_wal_size' as "safeBytes" from pg_replication_slots slot where not temporary order by to_jsonb(slot) ->> 'wal_status' = 'lost' desc, restart_lsn, slot_name`)} as slots,
   ${one(`select count(*) filter (where backend_type = 'client backend') as open,
     current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int as allowed,
     ${ms(`clock_timestamp() - min(query_start) filter (where wait_event = 'SyncRep')`)} as "waitingMs" from pg_stat_activity`)} as sessions,
@@ -81,8 +81,8 @@ export const statusSchema = v.pipe(v.object({
   startedAt: whole, clusterName: name, port, address: v.nullable(name), socketFolders: text, conninfo: text, nowMs: number, syncNames: text, syncCommit: name,
   primary: v.nullable(v.object({ timeline, written: lsn, flushed: lsn, oldestAge: number })),
   standby: v.nullable(v.object({ timeline, received: v.nullable(lsn), replayed: v.nullable(lsn), isPaused: v.boolean() })),
-  /** Null unless WAL streams in. */
-  receiver: v.nullable(v.object({ host: v.nullable(text), port: v.nullable(port), slot: v.nullable(name), sinceMs: v.nullable(number) })),
+  /** Null unless it is connected to a source of WAL. */
+  receiver: v.nullable(v.object({ host: v.nullable(text), port: v.nullable(port), slot: v.nullable(name), sinceMs: v.nullable(number), isStreaming: v.boolean() })),
   senders: rows(sender),
   slots: rows(v.object({
     name, kind: v.picklist(['physical', 'logical']), database: v.nullable(name), isActive: v.boolean(), restart: v.nullable(lsn), status: v.nullable(name), safeBytes: v.nullable(whole),

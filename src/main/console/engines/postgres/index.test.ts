@@ -1,0 +1,55 @@
+/** Servers that are not what they should be, over the real protocol. */
+import { once } from 'node:events'
+import { createServer, type AddressInfo } from 'node:net'
+import { expect, onTestFinished, test } from 'vitest'
+import { P1 } from './answers.fixture'
+import { connect } from './index'
+import { CLOCK, HELLO, SIZE, STATUS } from './questions'
+
+const PASSWORD = 'only-for-the-cluster'
+const int = (value: number, bytes = 4): Buffer => Buffer.from(value.toString(16).padStart(bytes * 2, '0'), 'hex')
+function message(code: string, ...parts: readonly (Buffer | string)[]): Buffer {
+  const body = Buffer.concat(parts.map((part) => Buffer.from(part)))
+  return Buffer.concat([Buffer.from(code), int(body.length + 4), body])
+}
+const READY = message('Z', 'I')
+const ADMITTED = [message('R', int(0)), READY]
+const row = (text: string): Buffer[] =>
+  [message('T', int(1, 2), 'a\0', int(0), int(0, 2), int(25), int(0, 2), int(0), int(0, 2)), message('D', int(1, 2), int(Buffer.byteLength(text)), text), message('C', 'SELECT 1\0'), READY]
+
+/** `reply` gets each message of the client, and how many came before it. */
+async function asked(reply: (text: string, count: number) => readonly Buffer[]) {
+  const heard: string[] = []
+  const server = createServer((socket) => socket.on('error', () => undefined).on('data', (part) => socket.write(Buffer.concat(reply(part.toString(), heard.push(part.toString()) - 1))))).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const member = connect(`127.0.0.1:${(server.address() as AddressInfo).port}`, { tls: null, tunnel: null, auth: { user: 'quorate', password: PASSWORD } })
+  onTestFinished(() => { member.close(); server.close() })
+  return { outcome: await member.ask(60_000, []), heard: heard.join() }
+}
+
+const answering = (versionNumber: number, aheadMs = 0) => (text: string, count: number): Buffer[] => {
+  const answers = [[HELLO, { version: '11.22', versionNumber, isMonitor: true }], [STATUS, P1], [CLOCK, Date.now() + aheadMs], [SIZE, '1']] as const
+  return count === 0 ? ADMITTED : row(JSON.stringify(answers.find(([question]) => text.includes(question))?.[1] ?? null))
+}
+
+test('the password is not sent in clear text, also not if the server asks for it in another way first', async () => {
+  for (const requests of [[message('R', int(3))], [message('R', int(10), 'SCRAM-SHA-256\0\0'), message('R', int(3))]]) {
+    const { outcome, heard } = await asked((_text, count) => requests.slice(count, count + 1))
+    expect(outcome).toMatchObject({ trouble: { code: 'auth-failed', message: expect.stringContaining('clear text') as string } })
+    expect(heard).not.toContain(PASSWORD)
+  }
+})
+
+test('a message that the library cannot parse ends the connection, and not the process', async () => {
+  for (const nonsense of [message('R', int(99)), message('D', int(9, 2))]) {
+    expect((await asked(() => [nonsense])).outcome).toMatchObject({ trouble: { code: 'bad-answer' } })
+  }
+})
+
+test('a version before 12 is too old', async () => {
+  expect((await asked(answering(110_022))).outcome).toMatchObject({ trouble: { code: 'too-old', message: expect.stringContaining('PostgreSQL 11.22') as string } })
+})
+
+test('a clock that is an hour ahead is measured', async () => {
+  expect((await asked(answering(150_020, 3_600_000))).outcome).toMatchObject({ answer: { said: { vitals: { 'clock-offset-ms': expect.closeTo(3_600_000, -6) as number } } } })
+})
