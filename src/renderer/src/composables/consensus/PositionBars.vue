@@ -2,14 +2,15 @@
 /** How far each log reaches, all on one scale: first, applied, committed, persisted, last. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown, type Measured, type Position } from '../../../../core/observation'
+import { isUnknown, positionLabel, type Measured, type Position } from '../../../../core/observation'
 import type { PositionBar, PositionScale } from './positions'
 
-defineProps<{ scale: PositionScale }>()
+const props = defineProps<{ scale: PositionScale }>()
 const { t, locale } = useI18n()
 const number = computed(() => new Intl.NumberFormat(locale.value))
 const figure = (value: bigint): string => number.value.format(value)
-const said = (position: Measured<Position>): string => (isUnknown(position) ? '–' : figure(position.value))
+const place = (value: bigint): string => (props.scale.notation === undefined ? figure(value) : positionLabel({ value, notation: props.scale.notation }))
+const said = (position: Measured<Position>): string => (isUnknown(position) ? '–' : position.streams ? positionLabel(position) : place(position.value))
 const percent = (share: number | null): string => `${(share ?? 0) * 100}%`
 const FIELDS = ['firstAvailable', 'applied', 'committed', 'persisted', 'last'] as const
 
@@ -20,7 +21,7 @@ function describe(bar: PositionBar): string {
 function missingText(bar: PositionBar): string {
   if (bar.foreignLineage) return t('consensus.positions.foreign')
   if (bar.missing === null) return t('consensus.positions.silent')
-  return bar.missing === 0n ? t('consensus.positions.level') : t('consensus.positions.missing', { count: figure(bar.missing) })
+  return bar.missing === 0n ? t('consensus.positions.level') : t('consensus.positions.missing', { count: `${figure(bar.missing)}${props.scale.unit === 'bytes' ? ' B' : ''}` })
 }
 </script>
 
@@ -48,7 +49,7 @@ function missingText(bar: PositionBar): string {
       </span>
       <span class="figures"><b>{{ said(bar.positions.last) }}</b><small>{{ missingText(bar) }}</small></span>
     </div>
-    <p class="scale" aria-hidden="true"><span>{{ figure(scale.from) }}</span><span>{{ t(`consensus.positions.${scale.unit}`) }}</span><span>{{ figure(scale.to) }}</span></p>
+    <p class="scale" aria-hidden="true"><span>{{ place(scale.from) }}</span><span>{{ t(`consensus.positions.${scale.unit}`) }}</span><span>{{ place(scale.to) }}</span></p>
   </div>
 </template>
 

@@ -19,9 +19,7 @@ export interface PositionBar {
   readonly positions: LogPositions
 }
 
-export interface PositionScale {
-  readonly unit: 'entries' | 'bytes'
-  readonly lineage: string
+export interface PositionScale extends Omit<Position, 'value'> {
   readonly from: bigint
   readonly to: bigint
   readonly bars: readonly PositionBar[]
@@ -57,7 +55,7 @@ export function positionScale(positions: readonly LogPositions[], scope: Scope):
     return Number(parts < 0n ? 0n : parts > SHARE_PARTS ? SHARE_PARTS : parts) / Number(SHARE_PARTS)
   }
   return {
-    unit: base.unit, lineage: base.lineage, from, to,
+    unit: base.unit, lineage: base.lineage, ...(base.notation && { notation: base.notation }), from, to,
     bars: positions.map((one) => {
       const last = mine(one.last)
       return {
@@ -69,13 +67,13 @@ export function positionScale(positions: readonly LogPositions[], scope: Scope):
   }
 }
 
-function majorityLineage(positions: readonly LogPositions[]): { readonly unit: 'entries' | 'bytes'; readonly lineage: string } | null {
-  const counts = new Map<string, { readonly unit: 'entries' | 'bytes'; readonly lineage: string; members: number }>()
+function majorityLineage(positions: readonly LogPositions[]): Position | null {
+  const counts = new Map<string, Position & { members: number }>()
   for (const one of positions) {
     const position = known(one.last) ?? known(one.committed) ?? known(one.applied)
     if (!position) continue
     const key = `${position.unit}\n${position.lineage}`
-    const entry = counts.get(key) ?? { unit: position.unit, lineage: position.lineage, members: 0 }
+    const entry = counts.get(key) ?? { ...position, members: 0 }
     entry.members += 1
     counts.set(key, entry)
   }

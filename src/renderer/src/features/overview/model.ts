@@ -57,12 +57,13 @@ function combined(values: readonly Measured<number | bigint>[], by: (one: number
 }
 
 /** Of the members that answer: all their requests, the slowest commit, the longest lag. */
-export function figuresOf(moment: ClusterMoment | null, derivation: ClusterDerivation | null): Readonly<Record<'requests' | 'commit' | 'lag', Measured<number>>> {
+export function figuresOf(moment: ClusterMoment | null, derivation: ClusterDerivation | null): Readonly<Record<'requests' | 'commit' | 'lag' | 'lagBytes', Measured<number>>> {
   const answering = new Set(derivation?.topology.nodes.flatMap(({ id, stale, reachability }) => (!stale && reachability === 'ok' ? [id] : [])))
   const vitals = (name: VitalName): Measured<number>[] => (moment?.observations ?? []).map((each) => (answering.has(each.nodeId) ? vitalOf(each, name) : unknown('unreachable')))
+  const longest = (unit: 'entries' | 'bytes'): Measured<number> => combined((derivation?.lag ?? []).map((lag) => (answering.has(lag.nodeId) ? lag[unit] : unknown('unreachable'))), Math.max)
   return {
     requests: combined(vitals('requests-per-second'), (one, other) => one + other),
     commit: combined(vitals('commit-p99-ms'), Math.max),
-    lag: combined((derivation?.lag ?? []).map(({ nodeId, entries }) => (answering.has(nodeId) ? entries : unknown('unreachable'))), Math.max),
+    lag: longest('entries'), lagBytes: longest('bytes'),
   }
 }

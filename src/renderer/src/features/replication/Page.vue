@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** How writes reach the other members, now and over time: from a leader, along a route, or from each to each. */
+/** How writes reach the other members, now and over time: from a leader, from a primary, along a route, or from each to each. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useClusterMoment, useDerivation, useFailure } from '../../composables'
@@ -11,6 +11,8 @@ import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
 import { FailureNotice, LoadingState, Segmented } from '../../ui'
 import FollowersView from './FollowersView.vue'
 import { CEILING_MIN, LAG_METRICS, type LagUnit, type PairCharts } from './model'
+import { logUnitOf } from './primary'
+import PrimaryView from './PrimaryView.vue'
 import RouteView from './RouteView.vue'
 import StoreView from './StoreView.vue'
 
@@ -21,11 +23,17 @@ const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
 const tellFailure = useFailure()
 const derivation = useDerivation(() => props.clusterId)
-const { status, failure: momentFailure } = useClusterMoment(() => props.clusterId)
+const { moment, status, failure: momentFailure } = useClusterMoment(() => props.clusterId)
 provideCrosshair()
 
 const spanMs = ref<number>(SPANS_MIN[0] * 60_000)
-const unit = ref<LagUnit>('entries')
+/** What the log of a primary is counted in; null for any other group. While no member answers, it stays as it was. */
+const logUnit = computed<'entries' | 'bytes' | null>((before) => {
+  const isHeard = moment.value?.observations.some(({ groups }) => groups.length > 0) === true
+  return isHeard && derivation.value ? logUnitOf(derivation.value, moment.value?.observations ?? []) : (before ?? null)
+})
+const chosenUnit = ref<LagUnit | null>(null)
+const unit = computed({ get: () => chosenUnit.value ?? logUnit.value ?? 'entries', set: (value) => { chosenUnit.value = value } })
 const range = useTimeRange(spanMs, props.clusterId)
 const history = useSeries(props.clusterId, computed(() => [LAG_METRICS[unit.value]]), range, null, () => POINTS_MAX[derivation.value?.store ? 'ofPair' : 'ofFollower'])
 const charts = computed((): PairCharts => {
@@ -33,8 +41,8 @@ const charts = computed((): PairCharts => {
   const isLoading = history.series.value === null && !history.failure.value
   return { unit: unit.value, range: range.value, series, isLoading, ceiling: niceCeiling(Math.max(CEILING_MIN[unit.value], ...series.map(({ maximum }) => Math.max(...maximum)))) }
 })
-const view = computed(() => (derivation.value?.configuration ? RouteView : derivation.value?.store ? StoreView : FollowersView))
-const units = computed(() => (['entries', 'bytes', 'seconds'] as const).map((value) => ({ value, text: t(value === 'entries' && derivation.value?.store ? 'pairs.updates' : `replication.units.${value}`) })))
+const view = computed(() => (derivation.value?.configuration ? RouteView : derivation.value?.store ? StoreView : logUnit.value ? PrimaryView : FollowersView))
+const units = computed(() => (logUnit.value ? [logUnit.value, 'seconds'] as const : ['entries', 'bytes', 'seconds'] as const).map((value) => ({ value, text: t(value === 'entries' && derivation.value?.store ? 'pairs.updates' : `replication.units.${value}`) })))
 </script>
 
 <template>

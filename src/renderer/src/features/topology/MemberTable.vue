@@ -18,7 +18,9 @@ const shown = computed(() => (props.nodes.length <= ROWS_MAX ? props.nodes : pro
 const rows = computed(() => shown.value.map((node) => {
   const said = props.observations.find(({ nodeId }) => nodeId === node.id)
   const flushMs = said ? vitalOf(said, 'flush-p99-ms') : unknown('not-measured')
-  const behind = said?.reachability === 'ok' ? props.derivation.lag.find(({ nodeId }) => nodeId === node.id)?.entries : unknown('unreachable')
+  const lag = props.derivation.lag.find(({ nodeId }) => nodeId === node.id)
+  const distance = lag && isUnknown(lag.entries) && !isUnknown(lag.bytes) ? format.value.bytes(lag.bytes) : lag?.entries
+  const behind = said?.reachability === 'ok' ? distance : unknown('unreachable')
   return { ...node, behind, flush: isUnknown(flushMs) ? flushMs : format.value.number(flushMs, 1) }
 }))
 </script>

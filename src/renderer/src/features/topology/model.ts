@@ -1,5 +1,5 @@
 /** What the page tells of one member, and when an election is news. Pure. */
-import { isUnknown, type GroupObservation, type Measured, type NodeObservation } from '../../../../core/observation'
+import { isUnknown, positionLabel, type GroupObservation, type Measured, type NodeObservation } from '../../../../core/observation'
 import { fenceText } from '../../composables/fence/fence'
 import type { ClusterDerivation } from '../../../../core/observe/types'
 import type { DrawingNode } from '../../ui/drawing/glyphs'
@@ -49,11 +49,11 @@ export function saidBy(observation: NodeObservation, nameOf: (id: string) => str
       { key: 'epoch', value: told(group.fence, fenceText) },
       { key: 'leader', value: told(group.leaderId, (id) => (id === null ? '∅' : nameOf(id))) },
       { key: 'members', value: told(group.members, (members) => listed(members.map((member) => member.name || member.id).sort(group.route ? () => 0 : BY_NAME.compare))) },
-      { key: 'first', value: told(group.log.firstAvailable, (position) => String(position.value)) },
-      { key: 'applied', value: told(group.log.applied, (position) => String(position.value)) },
-      { key: 'committed', value: told(group.log.committed, (position) => String(position.value)) },
-      { key: 'persisted', value: told(group.log.persisted, (position) => String(position.value)) },
-      { key: 'last', value: told(group.log.last, (position) => String(position.value)) },
+      { key: 'first', value: told(group.log.firstAvailable, positionLabel) },
+      { key: 'applied', value: told(group.log.applied, positionLabel) },
+      { key: 'committed', value: told(group.log.committed, positionLabel) },
+      { key: 'persisted', value: told(group.log.persisted, positionLabel) },
+      { key: 'last', value: told(group.log.last, positionLabel) },
     ].filter(({ key }) => group.store === undefined || key === 'role' || key === 'members'),
   }))
 }

@@ -19,7 +19,8 @@ import probe from './probe'
 import prometheus from './prometheus'
 import screens from './screens'
 import shell from './shell'
+import standbys from './standbys'
 import simulator from './simulator'
 import vitals from './vitals'
 
-export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, attach, conflicts, failures, groups, many, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }
+export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, attach, conflicts, failures, groups, many, standbys, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }

@@ -17,8 +17,9 @@ import probe from './probe'
 import prometheus from './prometheus'
 import screens from './screens'
 import shell from './shell'
+import standbys from './standbys'
 import simulator from './simulator'
 import ui from './ui'
 import vitals from './vitals'
 
-export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, attach, conflicts, failures, groups, many, sentences: CHINESE.sentences }
+export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, attach, conflicts, failures, groups, many, standbys, sentences: CHINESE.sentences }

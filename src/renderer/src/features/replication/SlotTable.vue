@@ -1,0 +1,44 @@
+<script setup lang="ts">
+/** The slots of all members, and how much log each keeps. Their order does not follow the figures. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { isUnknown } from '../../../../core/observation'
+import { useFormat } from '../../composables'
+import { Figure, Panel } from '../../ui'
+import type { Word } from './primary'
+
+const props = defineProps<{ words: readonly Word[] }>()
+const { t } = useI18n()
+const format = useFormat()
+const rows = computed(() => props.words.flatMap(({ nodeId, name: member, group }) => (group.slots ?? []).toSorted((one, other) => one.name.localeCompare(other.name)).map((slot) => ({
+  ...slot, member, key: `${nodeId} ${slot.name}`, isTroubled: slot.state !== 'kept' || (!slot.isActive && group.role === 'primary'),
+  keeps: isUnknown(slot.keptBytes) ? slot.keptBytes : format.value.bytes(slot.keptBytes),
+}))))
+</script>
+
+<template>
+  <Panel :heading="t('standbys.slots.heading')" :note="t('standbys.slots.note')" flush>
+    <table :aria-label="t('standbys.slots.heading')">
+      <thead>
+        <tr><th v-for="column of ['slot', 'on', 'kind', 'inUse', 'keeps']" :key="column" scope="col">{{ t(`standbys.slots.${column}`) }}</th></tr>
+      </thead>
+      <tbody>
+        <tr v-for="row of rows" :key="row.key" :class="{ troubled: row.isTroubled }">
+          <th scope="row">{{ row.name }}</th><td>{{ row.member }}</td><td>{{ t(`standbys.slots.${row.kind}`, { database: row.database ?? '' }) }}</td>
+          <td>{{ t(row.isActive ? 'standbys.slots.yes' : 'standbys.slots.no') }}</td>
+          <td><Figure v-if="row.state !== 'lost'" :value="row.keeps" /> <span v-if="row.state !== 'kept'">{{ t(`standbys.slots.${row.state}`) }}</span></td>
+        </tr>
+      </tbody>
+    </table>
+  </Panel>
+</template>
+
+<style scoped>
+table { width: 100%; }
+th, td { padding: 6px var(--space-3); text-align: start; overflow-wrap: anywhere; }
+tr > :last-child { min-width: 96px; text-align: end; }
+tbody tr { border-top: 1px solid var(--line); }
+tbody th { font-weight: var(--weight-strong); }
+.troubled { background: var(--state-risk-soft); }
+.troubled > :last-child { color: var(--state-risk); font-weight: var(--weight-strong); }
+</style>
