@@ -2,7 +2,7 @@
 import type { ClusterMoment } from '../observation'
 import { deriveGroup, issuesIn, needIn, type Derived } from './derive-group'
 import { earlierOfRow, NOTHING_EARLIER, type Earlier } from './earlier'
-import { blankRow, EMPTY_TABLE, partOf, tableAt, type Census, type GroupRow, type GroupTable, type Judged, type Verdict } from './group-table'
+import { blankRow, EMPTY_TABLE, isInFlux, partOf, tableAt, type Census, type GroupRow, type GroupTable, type Judged, type Verdict } from './group-table'
 import { takesWrites, tellsOfSeveral } from './groups'
 import { isQuiet } from './partition'
 import type { ClusterState, GroupCondition, Need, Thresholds } from './types'
@@ -32,10 +32,11 @@ function contextOf({ atMs, expected, observations }: ClusterMoment, { staleAfter
   return JSON.stringify([lowAvailabilityShare, rulesOff, expected, heard])
 }
 
-/** If no member of the data answers, only the watchers tell that there is a primary. */
-function rowsOf({ rows }: GroupTable): GroupRow[] {
+/** Leaves out groups in flux, unless most are: then a member has lost them. If no member of the data answers, only the watchers tell that there is a primary. */
+function rowsOf({ rows }: GroupTable, atMs: number): GroupRow[] {
   const all = [...rows.values()]
-  if (all.some(({ kind }) => kind !== 'watchers')) return all
+  const settled = all.filter((row) => !isInFlux(row, atMs))
+  if (all.some(({ kind }) => kind !== 'watchers')) return 2 * settled.length < all.length ? all : settled
   const ids = [...new Set(all.flatMap(({ words }) => words.flatMap((word) => (typeof word?.leaderId === 'string' ? [word.leaderId] : []))))]
   return ids.length === 0 ? all : [{ ...blankRow('data'), ids, words: ids.map(() => null), shape: ids.join() }, ...all]
 }
@@ -44,8 +45,8 @@ function take(moment: ClusterMoment, thresholds: Thresholds, before: Census | nu
   const table = tableAt(before?.table ?? EMPTY_TABLE, moment, thresholds.lagEntries)
   const context = contextOf(moment, thresholds)
   const known = before?.context === context ? before : null
-  if (known?.table.rows === table.rows) return { ...known, moment, table }
-  const rows = rowsOf(table)
+  if (known?.table.rows === table.rows && known.named.length >= table.rows.size) return { ...known, moment, table }
+  const rows = rowsOf(table, moment.atMs)
   if (rows.length < 2 && rows.every(({ kind }) => kind === 'data')) return null
   const verdicts = new Map<string, Verdict>()
   const named = rows.map((row): Judged => {

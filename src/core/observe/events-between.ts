@@ -3,7 +3,7 @@ import { isUnknown, type ClusterMoment } from '../observation'
 import { censusOf } from './census'
 import { earlierOfRow, NOTHING_EARLIER, type Earlier } from './earlier'
 import { draft, groupDrafts, memberDrafts, pairOf, type Draft, type Pair } from './events'
-import { partOf, type Census, type GroupRow } from './group-table'
+import { isInFlux, partOf, type Census, type GroupRow } from './group-table'
 import { takesWrites, withoutGroups } from './groups'
 import { marginOf, stateOf } from './margin'
 import { GROUPS_NAMED_MAX, inGroups, sentence, servingInWords } from './sentence'
@@ -37,7 +37,7 @@ function changesBetween(before: Census, after: Census): GroupRow[][] {
   const changes = new Map<string, GroupRow[]>()
   for (const { row } of after.ranked) {
     const was = before.table.rows.get(row.groupId)
-    if (was === undefined || (isSameContext && was.shape === row.shape && was.fences === row.fences)) continue
+    if (was === undefined || (isInFlux(was, before.moment.atMs) && !before.verdicts.has(was.shape)) || (isSameContext && was.shape === row.shape && was.fences === row.fences)) continue
     const key = `${numbers.get(was.shape)} ${numbers.get(row.shape)} ${was.fences === row.fences}`
     if (changes.get(key)?.push(row) === undefined) changes.set(key, [row])
   }

@@ -30,6 +30,8 @@ export interface GroupRow {
   readonly overLimit: number
   readonly everLed: boolean
   readonly known: KnownData
+  /** When a member began or ceased to tell of the group, while other members that answer have not followed yet; else null. */
+  readonly unevenSinceMs: number | null
 }
 
 export interface GroupTable {
@@ -45,8 +47,16 @@ export const EMPTY_TABLE: GroupTable = { rows: new Map(), lists: new Map(), term
 
 export const blankRow = (groupId: string): GroupRow => ({
   groupId, kind: 'data', order: groupId.replaceAll(/\d+/g, (digits) => digits.padStart(20, '0')), ids: [], words: [],
-  outlines: '', marks: '', shape: '', fences: '', overLimit: 0, everLed: true, known: NOTHING_KNOWN,
+  outlines: '', marks: '', shape: '', fences: '', overLimit: 0, everLed: true, known: NOTHING_KNOWN, unevenSinceMs: null,
 })
+
+/** Members are asked at different times, so they learn of a new or deleted group one after the other. They get this long for that. */
+const SPREADS_MS_MAX = 15_000
+const MADE_BY_CLIENTS: readonly GroupKind[] = ['queue', 'stream', 'consumer']
+
+/** The group is probably being created or deleted. */
+export const isInFlux = ({ kind, unevenSinceMs }: GroupRow, atMs: number): boolean =>
+  unevenSinceMs !== null && Math.abs(atMs - unevenSinceMs) < SPREADS_MS_MAX && MADE_BY_CLIENTS.includes(kind)
 
 function claimedIn({ words }: GroupRow, id: string): ExpectedMember | undefined {
   const claim = words.flatMap((word) => knownOr(word?.members ?? [], [])).find((each) => each.id === id)
@@ -76,7 +86,8 @@ function outlined(row: GroupRow, silent: ReadonlySet<string>, outlineOf: (word: 
   const fences = words.map((word) => (word === null || isUnknown(word.fence) ? -1n : word.fence.value))
   const texts = words.map((word, at) => (word === null ? '' : `${fences.filter((other) => other < (fences[at] ?? 0n)).length} ${hasPlainRule(word) ? outlineOf(word) : toJson(word)}`))
   const kind = said.length === 0 ? row.kind : (said[0]?.kind ?? 'data')
-  return { ...row, kind, ids, words, fences: fences.join(), outlines: [kind, ...ids, ...texts].join('\n'), shape: '' }
+  const isUneven = ids.some((id, at) => words[at] === null && !silent.has(id))
+  return { ...row, kind, ids, words, unevenSinceMs: isUneven ? row.unevenSinceMs : null, fences: fences.join(), outlines: [kind, ...ids, ...texts].join('\n'), shape: '' }
 }
 
 function entriesBehind(leader: GroupObservation, id: string, word: GroupObservation | null): number {
@@ -132,7 +143,9 @@ export function tableAt(before: GroupTable, moment: ClusterMoment, lagEntries: n
       const was = row.words[at] ?? null
       if (was === word) return
       const shape = was !== null && word !== null && isAlike(was, word) ? row.shape : ''
-      changed.set(groupId, at < 0 ? { ...row, shape, ids: [...row.ids, nodeId], words: [...row.words, word] } : { ...row, shape, words: row.words.with(at, word) })
+      const beginsOrEnds = word === null ? lists.has(nodeId) : row.ids.length === 0 && before.lists.has(nodeId)
+      const unevenSinceMs = row.unevenSinceMs ?? (beginsOrEnds ? moment.atMs : null)
+      changed.set(groupId, at < 0 ? { ...row, shape, unevenSinceMs, ids: [...row.ids, nodeId], words: [...row.words, word] } : { ...row, shape, unevenSinceMs, words: row.words.with(at, word) })
     })
   }
   if (changed.size === 0) return { rows: before.rows, lists, terms }

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { unknown, type ClusterMoment, type GroupObservation, type NodeObservation } from '../observation'
 import { answered, expecting, momentOf, NOW, silent, type Told } from './cluster.fixture'
 import { broker, BROKERS, brokers, queueWord } from './groups.fixture'
-import { DEFAULT_THRESHOLDS, derive, deriveOne, eventsBetween, listGroups, recall, samplesOfLag, say, withShownGroups, type GroupQuery } from './index'
+import { DEFAULT_THRESHOLDS, derive, deriveOne, eventsBetween, listGroups, recall, remember, samplesOfLag, say, withShownGroups, type GroupQuery } from './index'
 
 const told = (moment: ClusterMoment, earlier: readonly ClusterMoment[] = []) => {
   const { state, need, sentence, issues } = derive(moment, moment.atMs, undefined, earlier)
@@ -38,12 +38,26 @@ describe('4,180 queues on three brokers', () => {
 
   test('two queues that one broker has lost stand first, and the others may not be restarted', () => {
     const lacking = at([mq1, mq2, broker('mq3', mq3.groups.filter(({ groupId }) => groupId !== 'q3000' && groupId !== 'q4'))])
-    const found = derive(lacking, NOW, undefined, [calm])
+    const later = at(lacking.observations.map((each) => ({ ...each, atMs: NOW + 15_000 })), 15_000)
+    const found = derive(later, later.atMs, undefined, [calm, lacking])
     expect(say(found.sentence)).toBe('Writes go on. 2 of 4,180 queues cannot lose another member. Queue q4: mq3 does not follow.')
     expect(found.groups.slice(0, 3).map(({ groupId }) => groupId)).toEqual(['q4', 'q3000', 'q0'])
     expect(found.issues.map(({ key, groups }) => [key, groups])).toEqual([['quorum-at-risk@groups', { count: 2, worst: ['q4', 'q3000'] }]])
     expect(found.totals?.members.map(({ leads, neededBy }) => [leads, neededBy])).toEqual([[1_394, 2], [1_393, 2], [1_393, 0]])
     expect(withShownGroups(lacking, found).observations.map(({ groups }) => groups.length)).toEqual([100, 100, 98])
+  })
+
+  test('a queue that the brokers learn of one after the other, or forget so, alarms nobody', () => {
+    const more = (said: NodeObservation) => broker(said.nodeId, [...said.groups, queueWord(said.nodeId, 4_180)])
+    const story = [calm, at([more(mq1), mq2, mq3]), at([more(mq1), more(mq2), mq3]), at([mq1, mq2, mq3].map(more)), at([mq1, more(mq2), more(mq3)]), at([mq1, mq2, more(mq3)]), calm]
+    let earlier = recall([])
+    const seen = story.map((moment, i) => {
+      const { state, totals } = derive(moment, NOW, undefined, earlier)
+      const news = eventsBetween(story[i - 1] ?? null, moment, undefined, earlier)
+      earlier = remember(earlier, moment)
+      return `${state} ${totals?.total} ${news.length}`
+    })
+    expect(seen).toEqual([4_180, 4_180, 4_180, 4_181, 4_180, 4_180, 4_180].map((total) => `quorate ${total} 0`))
   })
 
   test('a lag is found by its figures alone, and lists are filtered and paged', () => {
