@@ -223,7 +223,7 @@ describe.skipIf(!etcdInstalled())('etcd with users', () => {
   let etcd: EtcdTestCluster
   beforeAll(async () => {
     etcd = await EtcdTestCluster.start({ isCalm: true })
-    for (const argv of [['user', 'add', 'root:s3cret-root'], ['role', 'add', 'root'], ['user', 'grant-role', 'root', 'root'], ['auth', 'enable']]) {
+    for (const argv of [['user', 'add', 'root:s3cret-root'], ['role', 'add', 'root'], ['user', 'grant-role', 'root', 'root'], ['user', 'add', 'quorate:no-roles'], ['auth', 'enable']]) {
       const done = etcd.ctl(argv)
       if (done.status !== 0) throw new Error(done.stderr)
     }
@@ -235,6 +235,11 @@ describe.skipIf(!etcdInstalled())('etcd with users', () => {
     const outcome = await outcomeOf(target('s3cret-root'))
     expect(outcome.code).toBe('ok')
     expect(outcome.steps.filter((each) => each.step === 'auth').map((each) => each.ok)).toEqual([true, true, true])
+  })
+
+  test('a user without any role is told who the members are', async () => {
+    const outcome = await outcomeOf({ ...target(''), auth: { user: 'quorate', password: 'no-roles' } })
+    expect(outcome.steps.filter(({ step, ok }) => step === 'members' && ok)).toHaveLength(3)
   })
 
   test('the wrong password', async () => {

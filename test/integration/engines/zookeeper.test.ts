@@ -1,12 +1,13 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { runHere } from '../support/command-here'
-import { watchZooKeeper, ZooKeeperCluster, zooKeeperInstalled } from './support/zookeeper'
+import { watch } from './support/watched'
+import { ZooKeeperCluster, zooKeeperInstalled } from './support/zookeeper'
 
 describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
   test('one address shows three servers as they see themselves; a follower hangs, and the leader is killed', async () => {
     const cluster = await ZooKeeperCluster.start()
     onTestFinished(() => cluster.close())
-    const watched = await watchZooKeeper(cluster.target())
+    const watched = await watch(cluster.target())
     await cluster.cli('server.1', 'create', '/shop', 'open')
     const leader = await cluster.leader()
     await watched.untilWell()

@@ -1,6 +1,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { Relays } from '../../integration/engines/support/relays'
-import { watchZooKeeper, ZooKeeperCluster, zooKeeperInstalled, type ZooKeeperOptions } from '../../integration/engines/support/zookeeper'
+import { watch } from '../../integration/engines/support/watched'
+import { ZooKeeperCluster, zooKeeperInstalled, type ZooKeeperOptions } from '../../integration/engines/support/zookeeper'
 import { runHere } from '../../integration/support/command-here'
 import { makeCertificates } from '../../integration/support/etcd-cluster'
 import { temporaryFolder } from '../../integration/support/folders'
@@ -18,7 +19,7 @@ describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
     onTestFinished(() => relays.close())
     const cluster = await started({ isStatic: true, through: relays.through })
     expect(await observe(`zookeeper://${cluster.endpointOf('server.2')}`)).toMatchObject({ code: 0, stdout: expect.stringMatching(/3 of 3 voters agree[^]*does not allow conf, mntr\. .*4lw\.commands\.whitelist=srvr,mntr,conf/) as string })
-    const watched = await watchZooKeeper(cluster.target())
+    const watched = await watch(cluster.target())
     await watched.untilSaid(/3 of 3 voters agree/)
 
     const [leader, [cut = '', other = '']] = [await cluster.leader(), await cluster.followers()]
@@ -43,7 +44,7 @@ describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
 
   test('an observer does not vote; a hung follower falls out of step; zxids of two epochs give no lag; the leader is removed', async () => {
     const cluster = await started({ words: '*', hasObserver: true })
-    const watched = await watchZooKeeper({ ...cluster.target(), endpoints: [cluster.endpointOf('server.4')] })
+    const watched = await watch({ ...cluster.target(), endpoints: [cluster.endpointOf('server.4')] })
     const { moment } = await watched.untilSeen('four servers', ({ sentence, moment: { observations } }) => sentence.endsWith('3 of 3 voters agree; can lose 1.') && observations.length === 4)
     expect([moment.expected.map(({ voter }) => voter), moment.observations.find(({ name }) => name === 'server.4')?.groups[0]?.role]).toEqual([[true, true, true, false], 'observer'])
 

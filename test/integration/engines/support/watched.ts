@@ -7,7 +7,7 @@ import { until } from '../../support/until'
 import { PATIENCE_MS } from './servers'
 
 /** They tell how busy the machine of the test is, and nothing about the engine. */
-const OF_THE_MACHINE = ['high-latency', 'slow-disk']
+const OF_THE_MACHINE = ['high-latency', 'slow-disk', 'zookeeper.latency', 'zookeeper.fsync-time', 'zookeeper.snapshot-time']
 /** Shortens the wait for an alert to end. */
 const RESOLVE_AFTER_MS = 500
 

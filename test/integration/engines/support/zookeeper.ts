@@ -4,12 +4,10 @@ import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import type { Target } from '../../../../src/contract/engines'
 import { present } from '../../../../src/core/base'
-import { value } from '../../support/console'
 import type { EtcdFiles } from '../../support/etcd-cluster'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { installed, PATIENCE_MS, Servers } from './servers'
-import { watch, type Watched } from './watched'
 
 const JARS = ['zookeeper', 'slf4j-simple', 'netty-codec', 'netty-resolver', 'netty-transport-native-unix-common'].map((name) => `/usr/share/java/${name}.jar`)
 /** The first compiler alone and the simplest collector start fastest. */
@@ -129,11 +127,4 @@ export class ZooKeeperCluster {
     ].join('\n'))
     this.servers.start(own.name, [...JAVA, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', configuration])
   }
-}
-
-/** Attaches it without the rules that only tell how busy the machine of the test is. */
-export async function watchZooKeeper(target: Target): Promise<Watched> {
-  const watched = await watch(target)
-  for (const name of ['latency', 'fsync-time', 'snapshot-time']) value(await watched.client.call('health.setRule', { clusterId: watched.clusterId, code: `zookeeper.${name}`, enabled: false }))
-  return watched
 }
