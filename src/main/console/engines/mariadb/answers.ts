@@ -15,7 +15,7 @@ const wide = v.pipe(v.string(), v.regex(/^-?\d{1,20}$/), v.toBigint())
 /** `read_only` has further words for "on" from MariaDB 12. */
 const flag = v.pipe(name, v.transform((word) => word !== 'OFF'))
 /** The last error of a thread, without the statement and the row that it may quote: they may hold secrets. */
-const error = v.pipe(v.string(), v.transform((said) => said.replace(/\.? Default database: .*/s, '').replace(/entry '.*' for key/s, "entry '…' for key").slice(0, ERROR_CHARACTERS_MAX).replace(/[.\s]+$/, '')))
+const error = v.pipe(v.string(), v.transform((said) => said.slice(0, TEXT_CHARACTERS_MAX).replace(/\.? Default database: .*/s, '').replace(/entry '.*' for key/s, "entry '…' for key").slice(0, ERROR_CHARACTERS_MAX).replace(/[.\s]+$/, '')))
 const rows = <Row extends v.GenericSchema>(row: Row) => v.pipe(v.array(row), v.maxLength(ROWS_MAX))
 
 /** Variables and counters are named in lower case. */

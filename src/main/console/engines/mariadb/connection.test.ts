@@ -44,3 +44,8 @@ test('a server that asks for a local file gets none', async () => {
   expect(await ask()).toMatchObject({ trouble: { code: 'bad-answer' } })
   expect(heard.text).not.toContain('vitest')
 })
+
+test('a malformed packet that nobody asked for ends only the connection', async () => {
+  const { ask } = await memberSaying(HELLO, Buffer.concat([packet(2, '\0\0\0\x02\0\0\0'), packet(0, '\xff')]))
+  expect(await ask()).toMatchObject({ trouble: { code: 'bad-answer' } })
+})

@@ -38,8 +38,8 @@ function refusalOf({ endpoint, access }: Line, { code, errno }: Refusal): Troubl
 const refusing = () => () => Promise.reject(new Error('refused'))
 const PLUGINS = { mysql_clear_password: refusing, sha256_password: refusing, caching_sha2_password: refusing }
 
-/** The parts of a connection of mysql2 that its own step to TLS uses. */
-interface Upgrading {
+/** The parts of a connection of mysql2 through which bytes arrive. */
+interface Inner {
   stream: Socket
   readonly packetParser: { execute(part: Buffer): void }
   startTLS(done: () => void): void
@@ -59,7 +59,9 @@ export class Client {
       stream: line.plain(), user, password, connectTimeout: 0, flags: ['-LOCAL_FILES'], authPlugins: PLUGINS, disableEval: true,
       typeCast: (field) => field.string('utf8'), connectAttributes: { program_name: 'quorate' }, ...(line.tlsOptions !== null && { ssl: {} }),
     }).on('error', (error: Refusal) => { this.#break(this.#told(error)) })
-    this.#secureByLine(this.#connection as unknown as Upgrading)
+    const inner = this.#connection as unknown as Inner
+    this.#guardParser(inner)
+    this.#secureByLine(inner)
   }
 
   signIn(): Promise<unknown> {
@@ -94,8 +96,20 @@ export class Client {
     this.#reject(this.#broken)
   }
 
-  /** The library's own step can check no other name than the one it dials, hides why a certificate failed, and would pass the line by. */
-  #secureByLine(inner: Upgrading): void {
+  /** The library throws at some malformed packets, in a listener of the socket, where that would end the process. */
+  #guardParser({ packetParser }: Inner): void {
+    const execute = packetParser.execute.bind(packetParser)
+    packetParser.execute = (part) => {
+      try {
+        execute(part)
+      } catch {
+        this.#break(new Error('a packet is malformed'))
+      }
+    }
+  }
+
+  /** The library's own step to TLS can check no other name than the one it dials, hides why a certificate failed, and would pass the line by. */
+  #secureByLine(inner: Inner): void {
     const line = this.#line
     inner.startTLS = (done) => {
       inner.stream = line.secure(inner.stream.removeAllListeners('data'))
