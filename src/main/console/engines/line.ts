@@ -90,7 +90,8 @@ export class Line {
 
   close(): void {
     this.#isClosed = true
-    for (const each of this.#open) each.close()
+    // TLS ends before the connection under it. The other way round, Node frees the TLS state at once, and crashes if a handshake still runs in it.
+    for (const each of [...this.#open].reverse()) each.close()
     this.#open.clear()
   }
 
