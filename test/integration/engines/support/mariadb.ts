@@ -44,8 +44,10 @@ export class MariadbServers {
   }
 
   async untilStatus(n: number, name: string, value: string): Promise<void> {
-    await until(`${name} of m${n} to be ${value}`, PATIENCE_MS, async () => (await this.status(n, name).catch(() => '')) === value).catch((error: unknown) => {
-      throw new Error(this.servers.logOf(`m${n}`).slice(-3_000), { cause: error })
+    await until(`${name} of m${n} to be ${value}`, PATIENCE_MS, async () => (await this.status(n, name).catch(() => '')) === value).catch(async (error: unknown) => {
+      const log = this.servers.logOf(`m${n}`).slice(-3_000)
+      await this.close()
+      throw new Error(log, { cause: error })
     })
   }
 

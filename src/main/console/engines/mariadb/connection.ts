@@ -42,6 +42,7 @@ const PLUGINS = { mysql_clear_password: refusing, sha256_password: refusing, cac
 interface Inner {
   stream: Socket
   readonly packetParser: { execute(part: Buffer): void }
+  handlePacket(packet: unknown): void
   startTLS(done: () => void): void
 }
 
@@ -60,7 +61,7 @@ export class Client {
       typeCast: (field) => field.string('utf8'), connectAttributes: { program_name: 'quorate' }, ...(line.tlsOptions !== null && { ssl: {} }),
     }).on('error', (error: Refusal) => { this.#break(this.#told(error)) })
     const inner = this.#connection as unknown as Inner
-    this.#guardParser(inner)
+    this.#guardPackets(inner)
     this.#secureByLine(inner)
   }
 
@@ -97,11 +98,11 @@ export class Client {
   }
 
   /** The library throws at some malformed packets, in a listener of the socket, where that would end the process. */
-  #guardParser({ packetParser }: Inner): void {
-    const execute = packetParser.execute.bind(packetParser)
-    packetParser.execute = (part) => {
+  #guardPackets(inner: Inner): void {
+    const handle = inner.handlePacket.bind(inner)
+    inner.handlePacket = (packet) => {
       try {
-        execute(part)
+        handle(packet)
       } catch {
         this.#break(new Error('a packet is malformed'))
       }
