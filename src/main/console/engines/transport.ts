@@ -152,7 +152,8 @@ export async function examineTransport(expected: Expected, endpoint: string, { t
   const stream = tls === null ? socket : await handshake(expected, endpoint, socket.value, host, tls, timeoutMs)
   if (!stream.ok) {
     socket.value.destroy()
-    const plain = stream.trouble.code === 'tls-failed' && (await speaksPlain(expected, endpoint, host, dialled))
+    // A plain port may take the handshake for the beginning of a line, and wait for the rest.
+    const plain = (stream.trouble.code === 'tls-failed' || stream.trouble.reachability === 'timeout') && (await speaksPlain(expected, endpoint, host, dialled))
     return end(plain ? tlsToPlain(endpoint, expected) : stream.trouble)
   }
   const greeting = await greet(expected, endpoint, stream.value, host, tls)
