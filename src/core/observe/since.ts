@@ -28,7 +28,8 @@ export function beginningsOf(survey: Survey, state: MemberState, earlier: Beginn
   // Where all refuse, it may be the way to them that is closed.
   const down = ['stopped', 'ended', ...(voters.some(({ answering }) => answering) ? ['refused'] : [])]
   const seen = voters.filter(({ group, stale, observation }) => group !== null || (!stale && down.includes(observation?.reachability ?? '')))
-  const isWatched = seen.length > 0 && seen.length > voters.length - needed
+  // A standby that is fed by a primary which is not known yet reveals no leader.
+  const isWatched = (survey.rule !== 'primary' || state !== 'unknown') && seen.length > 0 && seen.length > voters.length - needed
   const reigns = new Map(survey.quorum || state === 'stopped' ? [] : [...earlier.reigns].slice(-REIGNS_MAX))
   for (const { group } of voters) {
     if (typeof group?.leaderId !== 'string') continue

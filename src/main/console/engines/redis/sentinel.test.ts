@@ -26,6 +26,10 @@ describe('plain replication', () => {
     expect(seen.text).toBe('Writes have stopped. No member is primary, and nothing promotes a standby. 127.0.0.1:27001 refuses connections.')
   })
 
+  test('a replica that is fed by a primary which Quorate cannot reach does not say that writes have stopped', async () => {
+    expect((await attached(at(27_002), new Map([[at(27_002), server(REPLICA)]]))()).derivation.state).toBe('unknown')
+  })
+
   test('a server is one member under another name and after a restart, also if the name moves to another server', async () => {
     const plays = replication().set('db.example:6379', server(PRIMARY))
     const look = attached('db.example:6379', plays)

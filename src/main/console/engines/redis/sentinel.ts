@@ -1,5 +1,5 @@
 /** One primary with its replicas, and the sentinels that may watch it. Pure. */
-import { isUnknown, knownOr, type GroupObservation, type Reading } from '../../../../core/observation'
+import { isUnknown, knownOr, unknown, type GroupObservation, type Reading } from '../../../../core/observation'
 import type { Answer } from '../engine'
 import { MEMBERS_MAX } from '../limits'
 import { canonical, endpointId, memberAt, type KnownMember } from '../membership'
@@ -65,7 +65,7 @@ export function answerOfServer(asked: Asked, { master, hasSentinels, hellos, new
   const lost = source === null || isLinked(info) ? [] : [memberOf(known, source)]
   const members = distinct([self, ...lost, ...news.map((hello) => memberOf(known, hello.address, hello.run, hello.master))])
   const all = distinct([...known, ...members])
-  const sourceId = (source === null ? undefined : memberAt(all, source)?.id) ?? NOT_REPORTED
+  const sourceId = (source === null ? undefined : memberAt(all, source)?.id) ?? unknown('unreachable')
   const primaryId = isPrimary(info) ? self.id : sourceId
   const epochs = hellos.flatMap(({ primary, epoch }) => (memberAt(all, primary)?.id === primaryId ? [epoch] : []))
   const isWatched = hasSentinels || all.some(isSentinel)
