@@ -16,6 +16,7 @@ export interface Draft extends Readonly<Partial<Record<TargetField, string>>> {
   /** Where the addresses of the members can be looked up, if the text holds none. */
   readonly store?: string
   readonly security?: 'plain' | Verification
+  readonly secondPassword?: string
   readonly options?: Readonly<Record<string, string>>
   /** Names of settings that the text holds and Quorate does not use. */
   readonly ignored?: readonly string[]
@@ -23,13 +24,13 @@ export interface Draft extends Readonly<Partial<Record<TargetField, string>>> {
 
 /** A password without a user is that of `defaultUser`. Whoever gives a CA wants it used: a mode that verifies nothing then verifies the issuer, as in libpq. */
 export function targetOfDraft(draft: Draft, defaultUser?: string): Target {
-  const { engine, endpoints = [], security = 'plain', ca = null, certificate = null, key = null, serverName = null, password, options } = draft
-  const user = draft.user ?? (password === undefined ? undefined : defaultUser)
+  const { engine, endpoints = [], security = 'plain', ca = null, certificate = null, key = null, serverName = null, password, secondPassword, options } = draft
+  const user = draft.user ?? ((password ?? secondPassword) === undefined ? undefined : defaultUser)
   const verify = security === 'none' && ca !== null ? 'ca' : security
   return {
     ...(engine !== undefined && { engine }), endpoints: [...endpoints],
     tls: verify === 'plain' ? null : { ca, certificate, key, serverName, ...(verify !== 'full' && { verify }) },
-    auth: user === undefined ? null : { user, password: password ?? '' }, ...(options && { options: { ...options } }),
+    auth: user === undefined ? null : { user, password: password ?? '', ...(secondPassword !== undefined && { secondPassword }) }, ...(options && { options: { ...options } }),
   }
 }
 
@@ -38,7 +39,7 @@ export const MASK = '••••••'
 export const PASTED_CHARACTERS_MAX = 16 * 1024
 
 export interface Understood {
-  readonly draft: Omit<Draft, 'password'>
+  readonly draft: Omit<Draft, 'password' | 'secondPassword'>
   /** Why the text cannot be used; null if nothing is wrong with it. */
   readonly failure: Failure | null
   /** The text with a mask in place of each secret. It can be changed and sent again, with `held`. */

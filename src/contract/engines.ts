@@ -56,6 +56,8 @@ export interface EngineDescription {
   readonly defaultUser?: string
   /** The engine has no agreed list of members, or drops the dead from it. So members stay known until the user removes them. */
   readonly forgetsMembers?: true
+  /** Some members may have another password than the rest. This is what it is called. */
+  readonly secondPassword?: Texts
   readonly rules: readonly EngineRule[]
 }
 
@@ -73,6 +75,7 @@ export function addressOf({ id, tls }: Pick<EngineDescription, 'id' | 'tls'>, ho
 
 const hostText = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(1_024))
 const pem = v.pipe(v.string(), v.maxLength(256 * 1024))
+const password = v.pipe(v.string(), v.maxLength(4096))
 export const engineId = v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]{0,30}$/))
 export const endpointSchema = v.pipe(v.string(), v.trim(), v.regex(/^(\[[0-9a-fA-F:.%]+\]|[^\s:/@]+):\d{1,5}$/))
 
@@ -94,7 +97,7 @@ export const targetSchema = v.object({
       verify: v.exactOptional(v.picklist(VERIFICATIONS)),
     }),
   ),
-  auth: v.nullable(v.object({ user: v.pipe(v.string(), v.minLength(1), v.maxLength(256)), password: v.pipe(v.string(), v.maxLength(4096)) })),
+  auth: v.nullable(v.object({ user: v.pipe(v.string(), v.minLength(1), v.maxLength(256)), password, secondPassword: v.exactOptional(password) })),
   /** By the names of the engine's options. */
   options: v.exactOptional(v.pipe(v.record(engineId, v.pipe(v.string(), v.maxLength(256))), v.maxEntries(16))),
   /** The host through which all members are reached over SSH, as `ssh` knows it: their addresses hold there. Left out: they are reached from here. */

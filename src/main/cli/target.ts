@@ -25,6 +25,7 @@ export interface TargetOptions {
   readonly serverName?: string
   readonly user?: string
   readonly password?: string
+  readonly secondPassword?: string
   readonly via?: string
   readonly sshConfig?: string
 }
@@ -61,7 +62,7 @@ export function parseTarget(text: string, options: TargetOptions, lying?: string
   const { cert, via, sshConfig, ...given } = options
   if (sshConfig !== undefined && via === undefined) return usage('--ssh-config is given, and no host to go through.', 'Name the host with --via HOST.')
   const draft: Draft = { ...said.value, ...given, ...(cert !== undefined && { certificate: cert }) }
-  const made = targetOf(engine, draft.user !== undefined && lying !== undefined ? { password: lying, ...draft } : draft, { ...(via !== undefined && { via }), ...(sshConfig !== undefined && { sshConfig }) })
+  const made = targetOf(engine, (draft.user ?? draft.secondPassword) !== undefined && lying !== undefined ? { password: lying, ...draft } : draft, { ...(via !== undefined && { via }), ...(sshConfig !== undefined && { sshConfig }) })
   if (!made.ok) return made
   const ifAsked = made.value.auth === null && lying !== undefined ? targetOfDraft({ password: lying }, engine.defaultUser).auth : null
   return ok({ kind: 'address', target: made.value, ...(ifAsked && { ifAsked }) })
@@ -75,6 +76,7 @@ function targetOf(engine: Engine, draft: Draft, way: Pick<Target, 'via' | 'sshCo
   }
   if ((certificate === undefined) !== (key === undefined)) return usage('--cert and --key belong together.', 'Give both, or neither.')
   if (user !== undefined && password === undefined && engine.needsPassword === true) return usage(`There is no password for ${user}.`, 'Give --password-file FILE, or set QUORATE_PASSWORD.')
+  if (draft.secondPassword !== undefined && engine.secondPassword === undefined) return usage(`${engine.name} takes no second password.`, 'Leave --second-password-file out.')
   if (password !== undefined && candidate.auth === null) return usage('A password is given, and no user.', 'Name the user with --user NAME.')
   const parsed = v.safeParse(targetSchema, candidate)
   if (parsed.success) return ok(parsed.output)
@@ -82,22 +84,27 @@ function targetOf(engine: Engine, draft: Draft, way: Pick<Target, 'via' | 'sshCo
   return usage(wrong === undefined ? `The target is not valid: ${parsed.issues[0].message}.` : `${wrong} is not host:port.`, EXAMPLE)
 }
 
-export interface GivenTargetOptions extends GivenSshOptions, Omit<TargetOptions, 'password' | 'sshConfig'> {
+export interface GivenTargetOptions extends GivenSshOptions, Omit<TargetOptions, 'password' | 'secondPassword' | 'sshConfig'> {
   readonly passwordFile?: string
+  readonly secondPasswordFile?: string
 }
+
+const SECOND_PASSWORDS = ENGINES.flatMap(({ name, secondPassword }) => (secondPassword === undefined ? [] : [`${name}: ${secondPassword.en.toLowerCase()}`])).join('; ')
 
 export const withTargetOptions = (command: Command): Command => command
   .option('--ca <file>', 'certificate authority of the cluster (PEM)')
   .option('--cert <file>', 'client certificate (PEM)').option('--key <file>', 'its private key (PEM)')
   .option('--server-name <name>', "the name to verify in the members' certificates, where it differs from the host")
   .option('--user <name>', 'a user of the cluster').option('--password-file <file>', 'file with the password; else QUORATE_PASSWORD is taken')
+  .option('--second-password-file <file>', `file with a password of some members (${SECOND_PASSWORDS})`)
   .option('--via <host>', 'reach all members through this host of your SSH configuration; their addresses hold there')
 
 /** The password comes from a file, else from QUORATE_PASSWORD; never from an argument, which other users of the machine can see. */
 export async function readTarget(text: string, options: GivenTargetOptions, environment: NodeJS.ProcessEnv): Promise<Result<ObserveTarget, 'usage'>> {
-  const { ca, cert, key, serverName, user, via, passwordFile } = options
-  const read = passwordFile === undefined ? undefined : await readFile(passwordFile, 'utf8').catch((error: unknown) => error as Error)
+  const { ca, cert, key, serverName, user, via, passwordFile, secondPasswordFile } = options
+  const lineOf = async (file?: string) => (file === undefined ? undefined : (await readFile(file, 'utf8')).replace(/\r?\n$/, ''))
+  const read = await Promise.all([lineOf(passwordFile), lineOf(secondPasswordFile)]).catch((error: unknown) => error as Error)
   if (read instanceof Error) return usage(`The password file cannot be read: ${read.message}.`, 'Give a file that holds the password on one line.')
-  const given = { ca, cert, key, serverName, user, password: read?.replace(/\r?\n$/, ''), via, sshConfig: sshOptions(options).sshConfig }
+  const given = { ca, cert, key, serverName, user, password: read[0], secondPassword: read[1], via, sshConfig: sshOptions(options).sshConfig }
   return parseTarget(text, Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)), environment['QUORATE_PASSWORD'])
 }

@@ -68,7 +68,7 @@ export class Attached {
 
   /** The secrets are held in this process; they may or may not be kept on disk too. */
   get secretsHeld(): 'none' | 'kept' | 'memory' | 'missing' {
-    const kinds = [this.#record.password.kind, this.#record.key.kind]
+    const kinds = [this.#record.password.kind, this.#record.secondPassword?.kind ?? 'none', this.#record.key.kind]
     if (kinds.every((kind) => kind === 'none')) return 'none'
     if (this.#secrets === null) return 'missing'
     return kinds.includes('memory') ? 'memory' : 'kept'

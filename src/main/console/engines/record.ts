@@ -30,6 +30,7 @@ export const recordSchema = v.object({
   /** Without its secrets: the password is '', a key that was given as text is null. */
   target: targetSchema,
   password: held,
+  secondPassword: v.exactOptional(held),
   key: held,
   /** Who the members are, and where: engines forget the dead. */
   membership,
@@ -40,13 +41,14 @@ export interface EngineRecord extends Omit<v.InferOutput<typeof recordSchema>, '
 
 export interface SecretTexts {
   readonly password: string | null
+  readonly secondPassword: string | null
   readonly key: string | null
 }
 
 /** A key given as a path is no secret; the text of a key is. */
 export function secretsOf(target: Target): SecretTexts {
   const key = target.tls?.key ?? null
-  return { password: target.auth?.password ?? null, key: key !== null && isPemText(key) ? key : null }
+  return { password: target.auth?.password ?? null, secondPassword: target.auth?.secondPassword ?? null, key: key !== null && isPemText(key) ? key : null }
 }
 
 export function withoutSecrets(target: Target): Target {
@@ -54,7 +56,7 @@ export function withoutSecrets(target: Target): Target {
   return {
     ...target,
     tls: target.tls === null || key === null ? target.tls : { ...target.tls, key: null },
-    auth: target.auth === null ? null : { ...target.auth, password: '' },
+    auth: target.auth === null ? null : { user: target.auth.user, password: '' },
   }
 }
 
@@ -62,7 +64,7 @@ export function withSecrets(target: Target, secrets: SecretTexts): Target {
   return {
     ...target,
     tls: target.tls === null || secrets.key === null ? target.tls : { ...target.tls, key: secrets.key },
-    auth: target.auth === null || secrets.password === null ? target.auth : { ...target.auth, password: secrets.password },
+    auth: target.auth === null || secrets.password === null ? target.auth : { ...target.auth, password: secrets.password, ...(secrets.secondPassword !== null && { secondPassword: secrets.secondPassword }) },
   }
 }
 
@@ -72,16 +74,19 @@ async function sealOne(store: SecretStore, secret: string | null): Promise<Engin
   return sealed === null ? { kind: 'memory' } : { kind: 'sealed', sealed }
 }
 
-export async function sealSecrets(store: SecretStore, secrets: SecretTexts): Promise<Pick<EngineRecord, 'password' | 'key'>> {
-  return { password: await sealOne(store, secrets.password), key: await sealOne(store, secrets.key) }
+export async function sealSecrets(store: SecretStore, secrets: SecretTexts): Promise<Pick<EngineRecord, keyof SecretTexts>> {
+  return {
+    password: await sealOne(store, secrets.password), key: await sealOne(store, secrets.key),
+    ...(secrets.secondPassword !== null && { secondPassword: await sealOne(store, secrets.secondPassword) }),
+  }
 }
 
 /** Null if at least one secret is needed and cannot be had. */
 export async function unsealSecrets(store: SecretStore, record: EngineRecord): Promise<SecretTexts | null> {
-  const opened: { password: string | null; key: string | null } = { password: null, key: null }
-  for (const name of ['password', 'key'] as const) {
+  const opened: Record<keyof SecretTexts, string | null> = { password: null, secondPassword: null, key: null }
+  for (const name of ['password', 'secondPassword', 'key'] as const) {
     const secret = record[name]
-    if (secret.kind === 'none') continue
+    if (secret === undefined || secret.kind === 'none') continue
     const clear = secret.kind === 'sealed' ? await store.unseal(secret.sealed).catch(() => null) : null
     if (clear === null) return null
     opened[name] = clear

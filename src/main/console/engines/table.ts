@@ -21,8 +21,8 @@ export const ENGINES: readonly [Engine, ...Engine[]] = [
   { ...NATS, driver: () => import('./nats') },
 ]
 
-export const KNOWN_ENGINES: readonly EngineDescription[] = ENGINES.map(({ id, name, tls, defaultPort, fields, options, defaultUser, forgetsMembers, rules }) =>
-  ({ id, name, tls, defaultPort, fields, rules, ...(options && { options }), ...(defaultUser !== undefined && { defaultUser }), ...(forgetsMembers && { forgetsMembers }) }))
+export const KNOWN_ENGINES: readonly EngineDescription[] = ENGINES.map(({ id, name, tls, defaultPort, fields, options, defaultUser, secondPassword, forgetsMembers, rules }) =>
+  ({ id, name, tls, defaultPort, fields, rules, ...(options && { options }), ...(defaultUser !== undefined && { defaultUser }), ...(secondPassword && { secondPassword }), ...(forgetsMembers && { forgetsMembers }) }))
 
 /** Null if a newer version of Quorate attached the cluster. */
 export const engineOf = ({ engine }: Pick<Target, 'engine'>): Engine | null => (engine === undefined ? ENGINES[0] : (ENGINES.find(({ id }) => id === engine) ?? null))

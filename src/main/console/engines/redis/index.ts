@@ -1,6 +1,6 @@
 /** Asks one server, whose INFO tells whether it is a sentinel, a node of a cluster, or neither. */
 import type { Reading } from '../../../../core/observation'
-import type { Answer } from '../engine'
+import type { Access, Answer } from '../engine'
 import type { Line } from '../line'
 import type { KnownMember } from '../membership'
 import { timed } from '../said'
@@ -23,6 +23,13 @@ const WITH_SUBCOMMANDS = ['cluster', 'sentinel', 'config', 'pubsub']
 const NO_PASSWORD = /no password is set|without any password configured/
 
 const modeOf = (info: Fields): string | undefined => info.get('redis_mode') ?? info.get('server_mode')
+
+/** The arguments of AUTH, in the order in which they are tried. Servers without ACLs take only a password. That of the sentinels may be of the user, or of nobody. */
+function loginsOf({ user, password, secondPassword }: NonNullable<Access['auth']>): string[][] {
+  const named = user === REDIS.defaultUser ? [] : [user]
+  const second = secondPassword === undefined ? [] : [...(named.length > 0 ? [[user, secondPassword]] : []), [secondPassword]]
+  return [[...named, password], ...second]
+}
 
 /** As ACL SETUSER takes it. */
 function rightFor([name = '', first = '']: readonly string[]): string {
@@ -65,10 +72,11 @@ class RedisSession implements Session {
     const { endpoint, access: { auth } } = this.#line
     const connection = await open(this.#line, (message) => { this.#listener.hear(message) })
     if (auth === null) return connection
-    // Servers without ACLs take only a password.
-    const refusal = await refusalOf(connection.call('auth', ...(auth.user === REDIS.defaultUser ? [] : [auth.user]), auth.password))
-    if (refusal === null || NO_PASSWORD.test(refusal.message)) return connection
-    if (/^(DENIED|ERR max number)/.test(refusal.message)) throw refusal
+    for (const login of loginsOf(auth)) {
+      const refusal = await refusalOf(connection.call('auth', ...login))
+      if (refusal === null || (NO_PASSWORD.test(refusal.message) && auth.user === REDIS.defaultUser)) return connection
+      if (/^(DENIED|ERR max number)/.test(refusal.message)) throw refusal
+    }
     // Sentinels are often open while the data is not.
     if (modeOf(fieldsOf(await connection.call('info', 'server').then(textOf, () => ''))) === 'sentinel') return connection
     throw new TroubleError(wrongPassword(endpoint, auth))
@@ -125,8 +133,8 @@ class RedisSession implements Session {
 
   /** An error reply may repeat the arguments of a command. */
   #wordsOf({ message }: Refusal): string {
-    const password = this.#line.access.auth?.password ?? ''
-    return (password === '' ? message : message.replaceAll(password, '…')).slice(0, REFUSAL_CHARACTERS_MAX).replace(/\.$/, '')
+    const { password = '', secondPassword = '' } = this.#line.access.auth ?? {}
+    return [password, secondPassword].filter(Boolean).reduce((text, secret) => text.replaceAll(secret, '…'), message).slice(0, REFUSAL_CHARACTERS_MAX).replace(/\.$/, '')
   }
 
   #troubleOf(refusal: Refusal): Trouble {

@@ -48,6 +48,9 @@ function goThrough(via: string): void {
       <span>{{ t('attach.held') }}</span><Button size="s" @press="form.isPasswordHeld = false">{{ t('attach.replace') }}</Button>
     </div>
     <Field v-else-if="takes('password')" :label="t('attach.password')"><TextInput v-model="form.password" type="password" autocomplete="new-password" :maxlength="4096" /></Field>
+    <Field v-if="engine?.secondPassword" :label="engine.secondPassword[locale === 'zh-CN' ? locale : 'en']">
+      <TextInput v-model="form.secondPassword" type="password" autocomplete="new-password" :maxlength="4096" />
+    </Field>
     <Field v-for="option of engine?.options" :key="option.name" :label="option.label[locale === 'zh-CN' ? locale : 'en']">
       <TextInput :model-value="form.options[option.name] ?? ''" mono :placeholder="option.usual" :maxlength="256" @update:model-value="form.options[option.name] = $event" />
     </Field>

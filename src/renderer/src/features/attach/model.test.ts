@@ -34,6 +34,10 @@ describe('the target', () => {
       engine: 'kv', endpoints: ['127.0.0.1:2379'], tls: { ca: null, certificate: null, key: null, serverName: null }, auth: { user: 'root', password: ' p ' },
     })
   })
+  it('takes a second password only for an engine that has one', () => {
+    const filled = form({ password: 'one', secondPassword: 'two' })
+    expect([SQL, { ...SQL, secondPassword: { en: '', 'zh-CN': '' } }].map((engine) => targetOf(filled, engine).auth?.secondPassword)).toEqual([undefined, 'two'])
+  })
   it('gives a password without a user to the usual user, if the engine has one', () => {
     const pasted = form(fieldsOf({ draft: { endpoints: ['a:1'], options: { database: 'shop' } }, hasPassword: true }))
     expect(targetOf(pasted, SQL)).toMatchObject({ auth: { user: 'admin', password: '' }, options: { database: 'shop' } })

@@ -20,18 +20,19 @@ export interface AttachForm {
   serverName: string
   user: string
   password: string
+  secondPassword: string
   /** The console holds the password of the pasted text, and that one counts. */
   isPasswordHeld: boolean
   options: Record<string, string>
 }
 
 /** All that a pasted text can say. The way to the members and the name are the user's own. */
-export const fieldsOf = ({ draft, hasPassword }: Pick<Understood, 'draft' | 'hasPassword'>): Omit<AttachForm, 'name' | 'via' | 'sshConfig' | 'password'> => {
+export const fieldsOf = ({ draft, hasPassword }: Pick<Understood, 'draft' | 'hasPassword'>): Omit<AttachForm, 'name' | 'via' | 'sshConfig' | 'password' | 'secondPassword'> => {
   const { engine = '', endpoints = [], security = 'plain', ca = '', certificate = '', key = '', serverName = '', user = '', options } = draft
   return { engine, endpoints: endpoints.join(', '), security, ca, certificate, key, serverName, user, isPasswordHeld: hasPassword, options: { ...options } }
 }
 
-export const EMPTY_FORM: AttachForm = { name: '', via: '', sshConfig: '', password: '', ...fieldsOf({ draft: {}, hasPassword: false }) }
+export const EMPTY_FORM: AttachForm = { name: '', via: '', sshConfig: '', password: '', secondPassword: '', ...fieldsOf({ draft: {}, hasPassword: false }) }
 
 /** What is wrong with a field: a key of attach.errors, with the text it is about. */
 export interface FormError {
@@ -86,6 +87,7 @@ export function targetOf(form: AttachForm, engine: EngineDescription | undefined
       ...(engine && { engine: engine.id }), endpoints: endpointsOf(form.endpoints).map((each) => (engine ? withPort(each, engine.defaultPort) : each)), security: form.security,
       ...filled(fields.flatMap((field) => (field === 'password' ? [] : [[field, form[field]]]))), ...(Object.keys(options).length > 0 && { options }),
       ...(fields.includes('password') && hasPassword(form) && { password: form.isPasswordHeld ? '' : form.password }),
+      ...(engine?.secondPassword !== undefined && form.secondPassword !== '' && { secondPassword: form.secondPassword }),
     }, engine?.defaultUser),
     ...wayOf(form),
   }
