@@ -1,0 +1,194 @@
+/** What was found on real clusters of Redis, members that are cut off, and bad days. */
+import { describe, expect, onTestFinished, test } from 'vitest'
+import type { Target } from '../../../src/contract/engines'
+import { RedisCluster } from '../../integration/engines/support/redis-cluster'
+import { codesIn, groupAt, idAt, labelOf, saidAt } from '../../integration/engines/support/redis-seen'
+import { RedisSentinel } from '../../integration/engines/support/redis-sentinel'
+import { ADMIN_PASSWORD, freeNames, LENIENT_MS, MONITOR, monitorOf, portOf, redisInstalled, RedisServers, targetAt } from '../../integration/engines/support/redis-servers'
+import { watch } from '../../integration/engines/support/watched'
+import { runHere } from '../../integration/support/command-here'
+import { value } from '../../integration/support/console'
+import { TEST_SECRET_STORE, testDomain } from '../../integration/support/engines-domain'
+import { makeCertificates } from '../../integration/support/etcd-cluster'
+
+function closing<Redis extends RedisServers>(redis: Redis): Redis {
+  onTestFinished(() => redis.close())
+  return redis
+}
+
+async function replicated() {
+  const [redis, names] = [closing(new RedisServers()), await freeNames(3)]
+  await redis.replicate(names)
+  return { redis, primary: names[0] ?? '', replica: names[1] ?? '' }
+}
+
+/** What the dialog says to a target. */
+async function refusalOf(target: Target): Promise<string> {
+  const { engines } = testDomain()
+  const attached = await engines.handlers['engines.attach']({ name: 'Tried', target })
+  engines.close()
+  return attached.ok ? 'attached' : `${attached.error.message} ${attached.error.hint ?? ''}`
+}
+
+describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
+  test('a replica is cut off, min-replicas-to-write stops writes, and nothing replaces a dead primary', async () => {
+    const { redis, primary, replica } = await replicated()
+    const watched = await watch(targetAt(replica.replace('127.0.0.1', 'localhost')))
+    expect((await watched.untilWell()).sentence).toMatch(/2 standbys follow; can lose 2\. Failover is manual\.$/)
+    expect(await labelOf(watched)).toMatch(/^Redis [\d.]+$/)
+
+    await redis.cli(replica, 'config', 'set', 'masterauth', 'stale')
+    await redis.cli(replica, 'client', 'kill', 'type', 'master')
+    expect(codesIn(await watched.untilSeen('the cut', (seen) => codesIn(seen).length > 0))).toEqual(['standby-astray'])
+
+    await redis.cli(primary, 'config', 'set', 'min-replicas-to-write', '2')
+    await watched.untilSeen('the missing right', (seen) => codesIn(seen).includes('redis.right-missing'))
+    await redis.cli(primary, 'acl', 'setuser', MONITOR.user, '+config|get')
+    await redis.cli(primary, 'client', 'kill', 'user', MONITOR.user)
+    await watched.untilSaid(/^Writes have stopped.* 2 standbys, and 1 can confirm/)
+    expect(await redis.cli(primary, 'set', 'a', 'b')).toMatch(/^NOREPLICAS/)
+    await redis.cli(replica, 'config', 'set', 'masterauth', ADMIN_PASSWORD)
+    await watched.untilWell()
+
+    await redis.kill(primary)
+    await watched.untilSaid(/^Writes have stopped.*nothing promotes a standby/)
+  })
+
+  test('wrong passwords and missing rights', async () => {
+    const { redis, primary } = await replicated()
+    expect(await refusalOf(targetAt(primary, { auth: null }))).toContain('asks for a user and a password')
+    expect(await refusalOf(targetAt(primary, { auth: { ...MONITOR, password: 'wrong' } }))).toContain('does not accept the user name or the password')
+    expect(await refusalOf(targetAt(primary, { auth: { user: 'default', password: ADMIN_PASSWORD } }))).toBe('attached')
+    await redis.cli(primary, 'acl', 'setuser', MONITOR.user, '-info')
+    const refusal = await refusalOf(targetAt(primary))
+    expect(refusal).toBe(`The user lacks the right +info at ${primary}. Grant it: ACL SETUSER quorate +info`)
+    await redis.cli(primary, ...refusal.slice(refusal.indexOf('ACL')).split(' '))
+    expect(await refusalOf(targetAt(primary))).toBe('attached')
+  })
+
+  test('TLS with a client certificate, against a plain port, and the reverse', async () => {
+    const [redis, [plain = '', secure = '']] = [closing(new RedisServers()), await freeNames(2)]
+    const files = makeCertificates(redis.folder('tls'))
+    redis.launch(plain, 'redis-server', [monitorOf('Server'), `tls-port ${portOf(secure)}`, `tls-cert-file ${files.serverCertificate}`, `tls-key-file ${files.serverKey}`, `tls-ca-cert-file ${files.ca}`])
+    await redis.untilAll([plain], /PONG/, 'ping')
+    const tls = { ca: files.ca, certificate: files.clientCertificate, key: files.clientKey, serverName: null }
+    expect(await refusalOf(targetAt(secure))).toContain(`expects TLS. Attach it with TLS (rediss://${secure})`)
+    expect(await refusalOf(targetAt(plain, { tls }))).toContain('does not speak TLS')
+    expect(await refusalOf(targetAt(secure, { tls: { ...tls, certificate: null, key: null } }))).toContain('asks for a client certificate')
+    expect(await refusalOf(targetAt(secure, { tls: { ...tls, serverName: 'other.test' } }))).toContain('is for another name')
+    const seen = await (await watch(targetAt(secure, { tls }))).untilWell()
+    expect(saidAt(seen, secure)?.vitals?.['certificate-ends-at']).toBeGreaterThan(Date.now())
+  })
+})
+
+describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
+  test('a sentinel is cut off and then reset while two hang, and FAILOVER is run behind their backs', async () => {
+    const redis = closing(await RedisSentinel.start())
+    const [[primary = '', replica = ''], [first = '', second = '', third = '']] = [redis.data, redis.sentinels]
+    const watched = await watch(targetAt(replica))
+    await watched.untilSaid(/ leads \(epoch 0\)\. 2 standbys follow.* 3 of 3 watchers agree/)
+
+    await redis.cli(first, 'sentinel', 'set', 'shop', 'auth-pass', 'stale', 'down-after-milliseconds', '1500')
+    await watched.untilSeen('the cut', (seen) => seen.derivation.issues.some(({ code, nodeId }) => code === 'redis.seen-as-down' && nodeId === idAt(seen, primary)))
+    await redis.cli(first, 'sentinel', 'set', 'shop', 'auth-pass', ADMIN_PASSWORD, 'down-after-milliseconds', String(LENIENT_MS))
+    await watched.untilSeen('the cut to heal', (seen) => codesIn(seen).length === 0)
+
+    // The others are silent, so that the sentinel does not find them again before the console has looked.
+    for (const name of [second, third]) redis.pause(name)
+    await redis.cli(first, 'sentinel', 'reset', 'shop')
+    const reset = await watched.untilSeen('NOQUORUM', (seen) => codesIn(seen).includes('redis.sentinel-no-quorum'))
+    expect(groupAt(reset, first)?.members).toHaveLength(3)
+    await watched.untilSaid(/^Writes go on\..*No failover is possible: 1 of 3 watchers agrees, and it takes 2/)
+    for (const name of [second, third]) redis.resume(name)
+    await watched.untilWell()
+
+    await redis.cli(primary, 'failover', 'to', '127.0.0.1', portOf(replica))
+    await watched.untilFiring('redis.names-a-replica')
+    expect(await redis.primary()).toBe(primary)
+    await watched.untilSaid(new RegExp(`Sentinels send clients to ${primary}, which is a replica`))
+  })
+
+  test('a sentinel that was held up is in tilt mode, and an old primary that starts again is a second one', async () => {
+    const redis = closing(await RedisSentinel.start())
+    const [primary = '', sentinel = ''] = [redis.data[0], redis.sentinels[0]]
+    const watched = await watch(redis.target())
+    await redis.breakOne()
+    await watched.untilSaid(/^Writes go on\..*epoch [1-9]/)
+    await redis.noticeFailuresAfter(LENIENT_MS)
+    // A sentinel leaves a second primary alone for four of these periods.
+    for (const name of redis.sentinels) await redis.cli(name, 'sentinel', 'debug', 'publish-period', String(LENIENT_MS))
+    redis.restart(primary)
+    await watched.untilFiring('two-primaries')
+    await redis.cli(sentinel, 'sentinel', 'debug', 'tilt-trigger', '1')
+    await watched.untilFiring('redis.sentinel-tilt')
+  })
+
+  test('sentinels that watch two primaries, with another password or with none', async () => {
+    const redis = closing(await RedisSentinel.start())
+    const [[cache = ''], [sentinel = '', open = '']] = [await freeNames(1), redis.sentinels]
+    await redis.replicate([cache])
+    await redis.cli(sentinel, 'sentinel', 'monitor', 'cache', '127.0.0.1', portOf(cache), '1')
+    expect(await refusalOf(redis.target())).toMatch(/watches several primaries\. Add \?master=NAME .*(cache, shop|shop, cache)/)
+    expect(await refusalOf(targetAt(sentinel, { options: { master: 'none' } }))).toContain('watches no primary called none')
+
+    for (const name of redis.sentinels) await redis.cli(name, 'acl', 'deluser', MONITOR.user)
+    await redis.cli(open, 'acl', 'setuser', 'default', 'nopass')
+    const observed = (...more: string[]) => runHere('observe', `redis://${redis.data[0] ?? ''}`, '--user', MONITOR.user, '--password-file', redis.file('first', MONITOR.password), ...more)
+    expect((await observed()).stdout).toMatch(/reject the credentials/)
+    expect((await observed('--second-password-file', redis.file('second', ADMIN_PASSWORD))).stdout).toMatch(/3 of 3 watchers\s+agree/)
+
+    const auth = { ...MONITOR, secondPassword: ADMIN_PASSWORD }
+    const { engines, disk } = testDomain()
+    const { id } = value(await engines.handlers['engines.attach']({ name: 'Shop', target: targetAt(sentinel, { auth, options: { master: 'shop' } }) }))
+    value(await engines.handlers['engines.attach']({ name: 'Cache', target: targetAt(sentinel, { auth, options: { master: 'cache' } }) }))
+    engines.close()
+    expect(JSON.stringify(disk)).not.toContain(ADMIN_PASSWORD)
+    const { engines: restarted } = testDomain(TEST_SECRET_STORE, disk)
+    onTestFinished(() => restarted.close())
+    await restarted.resume()
+    await expect.poll(async () => (await restarted.observeAll(id)).map(({ reachability }) => reachability), { timeout: LENIENT_MS }).toEqual(Array(6).fill('ok'))
+  })
+})
+
+describe.skipIf(!redisInstalled())('Redis Cluster', () => {
+  test('a replica takes over by itself, and a primary without a majority stops', async () => {
+    const redis = closing(await RedisCluster.start())
+    const [[primary = '', second = '', third = ''], [successor = '']] = [redis.primaries, redis.replicas]
+    const watched = await watch(redis.target())
+    await watched.untilWell()
+    await redis.breakOne()
+    await watched.untilSeen('the new primary', (seen) => groupAt(seen, successor)?.role === 'primary' && seen.sentence.startsWith('Writes go on.'))
+    redis.restart(primary)
+    expect(groupAt(await watched.untilWell(), primary)).toMatchObject({ groupId: 'shard-1', role: 'replica' })
+
+    for (const name of [second, third]) redis.pause(name)
+    const alone = await watched.untilSeen('no majority', (seen) => ['redis.no-majority', 'redis.cluster-down'].every((code) => codesIn(seen).includes(code)))
+    expect(alone.sentence).toMatch(/^Writes have stopped/)
+    for (const name of [second, third]) redis.resume(name)
+    await watched.untilWell()
+  })
+
+  test('slots move, lose their primary, and leave a shard empty', async () => {
+    const redis = closing(await RedisCluster.start())
+    const [first = '', , third = ''] = redis.primaries
+    const [firstId, thirdId] = [await redis.idOf(first), await redis.idOf(third)]
+    const watched = await watch(redis.target())
+    await redis.cli(first, 'cluster', 'setslot', '0', 'migrating', thirdId)
+    await watched.untilSeen('the migration', (seen) => codesIn(seen).includes('redis.slots-moving'))
+    await redis.cli(first, 'cluster', 'setslot', '0', 'stable')
+    await redis.cli(first, '--cluster', 'reshard', first, '--cluster-from', firstId, '--cluster-to', thirdId, '--cluster-slots', '10', '--cluster-yes')
+    const moved = await watched.untilSeen('the new slots', (seen) => saidAt(seen, third)?.extras['slots'] === '0-9 10923-16383')
+    expect(redis.primaries.map((name) => groupAt(moved, name)?.groupId)).toEqual(['shard-1', 'shard-2', 'shard-3'])
+
+    await redis.cli(first, 'cluster', 'delslotsrange', '10', '5460')
+    await watched.untilSaid(/^Writes have stopped/)
+    expect(await redis.cli(first, 'set', 'a', 'b')).toMatch(/^CLUSTERDOWN/)
+    await redis.cli(first, 'cluster', 'addslotsrange', '10', '5460')
+    await redis.cli(third, 'cluster', 'bumpepoch')
+    await redis.cli(third, 'cluster', 'delslotsrange', '10', '5460')
+    await redis.cli(third, 'cluster', 'addslotsrange', '10', '5460')
+    await redis.beQuick()
+    await watched.untilSaid(/^Writes go on\. Each of 2 shards can lose 1\.$/)
+    expect(groupAt(await watched.untilWell(), first)).toMatchObject({ groupId: 'shard-3', role: 'replica' })
+  })
+})
