@@ -34,7 +34,7 @@ describe('targets', () => {
   })
 
   test.each([
-    ['', {}], ['etcd://', {}], ['etcd://a:port', {}], ['etcd://a:b:c', {}], ['https://a', {}], ['zk://a', {}],
+    ['', {}], ['etcd://', {}], ['etcd://a:port', {}], ['etcd://a:b:c', {}], ['https://a', {}], ['gopher://a', {}],
     ['etcd://a', { ca: 'ca.pem' }], ['etcds://a', { cert: 'c.pem' }], ['etcd://a', { user: 'root' }], ['demo', { user: 'root', password: 'x' }],
     ['demo', { via: 'db1' }], ['etcd://a', { sshConfig: '/etc/other' }],
   ])('%j with %j is wrong usage, and says what to write', (text, options) => {
