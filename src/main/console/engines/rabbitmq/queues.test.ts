@@ -83,9 +83,18 @@ test.each<[string, Omit<Pages, 'gauges'>]>([
 ])('while the leader hangs and the list %s, the gauges tell who was elected', (_what, list) => {
   const { two, three } = cluster()
   const after = (atMs: number, term: number, both: boolean) => seen(silent(RB1, 'timeout'), two(atMs, { ...list, gauges: gauges(RB2, term, 3, true) }), three(atMs, { ...list, gauges: gauges(RB3, term, 3, both) }))
+  const early = seen(silent(RB1, 'timeout'), two(190_000, { ...list, gauges: gauges(RB2, 2, 3, true) }), three(190_000, { ...list, gauges: gauges(RB3, 1, 2, false) }))
+  expect(early.state).toBe('unknown')
   expect(after(200_000, 2, false)).toMatchObject({ state: 'at-risk', leader: { value: RB2 }, fence: { value: { value: 2n } } })
   // The earlier leader goes on showing its count.
   expect(after(205_000, 3, true).issues.map(({ code }) => code)).toEqual(['node-failed'])
+})
+
+test('a list that began while the leader hung still names it, and is not believed; two lists that name it are', () => {
+  const { three } = cluster()
+  const at = (nowMs: number, listedAtMs: number) => three(nowMs, { list: queues(RB1), listedAtMs, gauges: gauges(RB3, 2, 3, false) }).groups[0]?.leaderId
+  const none = { unknown: 'not-measured' }
+  expect([at(10_000, 0), at(40_000, 20_000), at(42_000, 20_000), at(44_000, 44_000)]).toEqual([none, none, none, RB1])
 })
 
 test('an old list without gauges tells no leader', () => {

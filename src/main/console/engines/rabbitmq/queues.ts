@@ -29,8 +29,10 @@ interface Reign {
   readonly term: bigint | undefined
   /** Since when only one of the two has changed. */
   readonly apartSinceMs?: number
-  /** The term in which this node began to count messages; undefined if it counts none. */
-  readonly countsSinceTerm: bigint | undefined
+  /** When a list came that names the same leader in the new term. A list that began while that leader hung does so wrongly, so it takes one more. */
+  readonly namedAgainAtMs?: number
+  /** In which term and when this node began to count messages; null if it counts none. */
+  readonly counts: { readonly term: bigint | undefined; readonly sinceMs: number } | null
 }
 
 type Word = Pick<GroupObservation, 'role' | 'leaderId' | 'followsUnnamed'> & { readonly term: bigint | undefined }
@@ -38,24 +40,27 @@ type Word = Pick<GroupObservation, 'role' | 'leaderId' | 'followsUnnamed'> & { r
 const NOT_MEASURED = unknown('not-measured')
 
 function reignAfter(before: Reign | undefined, { leader }: Queue, { term, messages }: Gauges, { list, gauges, nowMs }: QueuePages): Reign {
-  const countsSinceTerm = messages === undefined ? undefined : (before?.countsSinceTerm ?? term)
-  const now = { leader, term, countsSinceTerm }
+  const counts = messages === undefined ? null : (before?.counts ?? { term, sinceMs: before === undefined ? -Infinity : nowMs })
+  const now = { leader, term, counts }
   if (before?.term === undefined || before.leader === null || term === undefined) return now
-  if (leader === null) return { ...before, countsSinceTerm }
+  if (leader === null) return { leader: before.leader, term: before.term, counts }
   if ((leader === before.leader) === (term === before.term)) return now
-  const { apartSinceMs = nowMs } = before
-  const hasCaughtUp = leader === before.leader ? list.askedAtMs > apartSinceMs : (gauges?.askedAtMs ?? 0) > apartSinceMs + GAUGE_AGE_MS_MAX
-  return hasCaughtUp ? now : { ...before, apartSinceMs, countsSinceTerm }
+  const { apartSinceMs = nowMs, namedAgainAtMs } = before
+  const apart = { ...before, apartSinceMs, counts }
+  if (leader !== before.leader) return (gauges?.askedAtMs ?? 0) > apartSinceMs + GAUGE_AGE_MS_MAX ? now : apart
+  if (namedAgainAtMs !== undefined) return list.askedAtMs > namedAgainAtMs ? now : apart
+  return list.askedAtMs > apartSinceMs ? { ...apart, namedAgainAtMs: nowMs } : apart
 }
 
-function wordOf(reign: Reign, { leader, members, online }: Queue, { term }: Gauges, { self, isListOld, nodes }: QueuePages): Word {
+function wordOf(reign: Reign, { leader, members, online }: Queue, { term }: Gauges, { self, isListOld, nodes, nowMs }: QueuePages): Word {
   const untold = { role: NOT_MEASURED, leaderId: NOT_MEASURED, term }
   // With a majority that is not whole, the list may only lack the news: it records no new leader while a node hangs.
   const hasNoLeader = !online.includes(self) || (leader === null && (online.length <= members.length / 2 || online.length === members.length))
   if (hasNoLeader) return isListOld ? untold : { role: NOT_REPORTED, leaderId: null, term }
   if (term !== undefined && (term !== reign.term || reign.leader === null)) {
-    if (reign.countsSinceTerm === undefined) return { ...untold, role: 'follower', followsUnnamed: true }
-    return reign.countsSinceTerm === term ? { role: 'leader', leaderId: idOfName(self), term } : untold
+    if (reign.counts === null) return { ...untold, role: 'follower', followsUnnamed: true }
+    // Until their own gauges are renewed, the others still name the earlier leader.
+    return reign.counts.term === term && nowMs - reign.counts.sinceMs >= GAUGE_AGE_MS_MAX ? { role: 'leader', leaderId: idOfName(self), term } : untold
   }
   if (leader === null || (isListOld && term === undefined) || nodes?.some(({ name, running }) => name === leader && !running) === true) return untold
   return { role: leader === self ? 'leader' : 'follower', leaderId: idOfName(leader), term: leader === reign.leader ? term : undefined }

@@ -17,6 +17,8 @@ import type { QueueGroups } from './queues'
 /** How long a round may take to wait for pages, so that a small cluster is told as of now. */
 const ROUND_MS = 700
 const FRESH_MS = { small: 30_000, large: 150_000 } as const
+/** A page of the nodes that took longer tells that a node has hung until now. */
+const STALL_MS = 3_000
 const LISTENERS_EVERY_MS = 60_000
 /** How long after the start a single look still waits: for large pages; for the addresses of the others while a node hangs; for any other page then. */
 const PATIENCE_MS = { large: 40_000, lost: 15_000, hung: 5_000 } as const
@@ -120,10 +122,10 @@ export class NodeSession implements Session {
   }
 
   async #readNodes(): Promise<readonly Node[]> {
-    const nodes = (await this.#api.get('nodes')).told
+    const { value: { told: nodes }, rttMs } = await timed(() => this.#api.get('nodes'))
     const [running, atMs] = [nodes.flatMap((node) => (node.running ? [node.name] : [])).sort().join(), performance.now()]
     const before = this.#listeners
-    if (before?.running !== running) for (const page of before === null ? [this.#gauges] : [this.#list, this.#gauges]) page.hurry()
+    if (before?.running !== running || rttMs > STALL_MS) for (const page of before === null ? [this.#gauges] : [this.#list, this.#gauges]) page.hurry()
     // A node runs before it listens.
     const lacksOne = nodes.some((node) => node.running && before?.all.some((each) => each.node === node.name && /^https?$/.test(each.protocol)) === false)
     if (before?.running !== running || lacksOne || atMs - before.atMs > LISTENERS_EVERY_MS) this.#listeners = { all: (await this.#api.get('listeners')).told.listeners, running, atMs }
