@@ -16,6 +16,8 @@ function isBlindSpot(voice: Voice, othersAnswer: boolean): boolean {
   return voice.group === null || isFedFromAfar(voice.group) || (voice.group.rule !== 'primary' && typeof voice.group.leaderId === 'object' && voice.group.leaderId !== null)
 }
 
+const isAttached = ({ observation }: Voice): boolean => observation?.source.path === 'direct' || observation?.source.path === 'ssh'
+
 /** Voters that agree on a leader who does not deny it. */
 export const agreeingIn = ({ reign }: Survey): ReadonlySet<string> => (reign === null || reign.denied ? new Set() : reign.agreeing)
 
@@ -67,7 +69,7 @@ export function stateOf(survey: Survey, earlier: { readonly everLed: boolean }):
   const answering = voters.filter((voice) => voice.answering).length
   if (rule === 'primary' && survey.reign !== null) return 'no-quorum'
   // Members that tell nothing of their logs may have had many leaders.
-  const mayBeNew = voters.some(({ answering: answers, group }) => answers && (group === null || !isUnknown(group.log.last) || !isUnknown(group.log.committed)))
+  const mayBeNew = voters.some((voice) => voice.answering && (voice.group === null ? !isAttached(voice) : !isUnknown(voice.group.log.last) || !isUnknown(voice.group.log.committed)))
   if (mayBeNew && typeof rule !== 'object' && rule !== 'primary' && deciders === null && !earlier.everLed && !hasBeenLed(survey.moment)) return 'starting'
   const blind = voters.filter((voice) => isBlindSpot(voice, answering > 0)).map(({ id }) => id)
   return blind.length > 0 && spareAmong(survey.electorates, new Set([...agreeingIn(survey), ...blind])) >= 0 ? 'unknown' : 'no-quorum'

@@ -105,6 +105,10 @@ test('the last node of three has no leader', () => {
   expect(seen(silent(RB1, 'refused'), silent(RB2, 'timeout'), cluster().three(2_000, { list: queues(null, [RB3]), gauges: gauges(RB3, 1, 2, false) })).state).toBe('no-quorum')
 })
 
+test('nodes whose queues have not been read are not taken for new', () => {
+  expect(seen(...[RB1, RB2, RB3].map((name) => ({ ...about(name), ...saidWith({ rttMs: 1, version: '', groups: [] }) }))).state).toBe('unknown')
+})
+
 test('without quorum queues the nodes form a group', () => {
   const answer = (name: string): NodeObservation => ({ ...about(name), ...saidWith({ rttMs: 1, version: '', groups: new QueueGroups().ofNodes([RB1, RB2, RB3]) }) })
   expect(seen(answer(RB1), answer(RB2), answer(RB3))).toMatchObject({ state: 'quorate', margin: { canLose: 1 }, issues: [] })
