@@ -18,12 +18,15 @@ export class Paced<Value> {
   /** Settles when the reading that is under way ends; null if there is none. Never rejects. */
   reading: Promise<void> | null = null
   readonly #read: () => Promise<Value>
+  readonly #restMsMin: () => number
   #dueAtMs = 0
   #tookMs = Infinity
   #isHurried = false
 
-  constructor(read: () => Promise<Value>) {
+  /** `restMsMin` spares the console, if a member sends a large page quickly. */
+  constructor(read: () => Promise<Value>, restMsMin = () => 0) {
     this.#read = read
+    this.#restMsMin = restMsMin
   }
 
   /** No reading has ended yet. */
@@ -52,7 +55,8 @@ export class Paced<Value> {
     ).finally(() => {
       const tookMs = performance.now() - askedAtMs
       // One slow reading tells of a stall. Two tell of a large page.
-      this.#dueAtMs = performance.now() + (this.#tookMs === Infinity ? 0 : Math.min(REST_MS_MAX, REST_FOR_EACH_MS * Math.min(tookMs, this.#tookMs)))
+      const restMs = this.#tookMs === Infinity ? 0 : REST_FOR_EACH_MS * Math.min(tookMs, this.#tookMs)
+      this.#dueAtMs = performance.now() + Math.min(REST_MS_MAX, Math.max(restMs, this.#restMsMin()))
       this.#tookMs = tookMs
       this.reading = null
     })

@@ -16,6 +16,8 @@ import type { QueueGroups } from './queues'
 
 /** How long a round may take to wait for pages, so that a small cluster is told as of now. */
 const ROUND_MS = 700
+/** Each page costs the console about 20 µs for each queue. */
+const REST_MS_FOR_EACH_QUEUE = { list: 2, gauges: 1 } as const
 const FRESH_MS = { small: 30_000, large: 150_000 } as const
 /** A page of the nodes that took longer tells that a node has hung until now. */
 const STALL_MS = 3_000
@@ -35,8 +37,8 @@ export class NodeSession implements Session {
   readonly #startedAtMs = performance.now()
   readonly #alarms = new Paced(async () => (await this.#api.get('alarms')).told)
   readonly #nodes = new Paced(() => this.#readNodes())
-  readonly #list = new Paced(() => this.#readList())
-  readonly #gauges = new Paced(() => this.#readGauges())
+  readonly #list = new Paced(() => this.#readList(), () => REST_MS_FOR_EACH_QUEUE.list * (this.#queueCount ?? 0))
+  readonly #gauges = new Paced(() => this.#readGauges(), () => REST_MS_FOR_EACH_QUEUE.gauges * (this.#queueCount ?? 0))
   #listeners: { readonly all: readonly Listener[]; readonly running: string; readonly atMs: number } | null = null
   #gaugePort: { readonly key: string; readonly reader: PageReader } | null = null
   #self = ''
