@@ -1,5 +1,5 @@
 /** The groups that a view does not hold, page by page. */
-import type { ClusterMoment } from '../observation'
+import type { ClusterMoment, GroupObservation } from '../observation'
 import { censusOf, CONDITIONS, deriveRow } from './census'
 import { briefOf } from './derive-group'
 import type { Earlier } from './earlier'
@@ -36,12 +36,18 @@ export function listGroups({ text, only, order, offset, limit, held }: GroupQuer
   return { matching: matching.length, rows: page.map(brief), held: missing.size === 0 ? [] : all.filter(({ row }) => missing.has(row.groupId)).map(brief) }
 }
 
+/** By all words of a member: those that were picked last, and for which groups. Reading thousands of words again for each view would cost most. */
+const picked = new WeakMap<readonly GroupObservation[], { readonly key: string; readonly words: readonly GroupObservation[] }>()
+
 /** The moment with the words on those groups only that the derivation shows. A member of a single group keeps its word. */
 export function withShownGroups(moment: ClusterMoment, { groups, groupId, totals }: ClusterDerivation): ClusterMoment {
   if (totals === undefined || totals.total === groups.length) return moment
   const shown = new Set([groupId, ...groups.map((each) => each.groupId)])
+  const key = JSON.stringify([...shown])
   return { ...moment, observations: moment.observations.map((each) => {
-    const words = each.groups.filter((word) => shown.has(word.groupId)).slice(0, groups.length)
+    const known = picked.get(each.groups)
+    const words = known?.key === key ? known.words : each.groups.filter((word) => shown.has(word.groupId)).slice(0, groups.length)
+    picked.set(each.groups, { key, words })
     return words.length === each.groups.length || each.groups.length === 1 ? each : { ...each, groups: words, hasMoreGroups: true }
   }) }
 }

@@ -3,7 +3,7 @@
  * one of them is derived for all.
  */
 import { toJson } from '../base'
-import { isUnknown, knownOr, type ClusterMoment, type ExpectedMember, type GroupKind, type GroupObservation } from '../observation'
+import { isUnknown, knownOr, type ClusterMoment, type ExpectedMember, type GroupKind, type GroupObservation, type NodeObservation } from '../observation'
 import { dataGroups } from './groups'
 import { distanceBehind } from './lag-readings'
 import { knownData, NOTHING_KNOWN, type KnownData } from './lost-data'
@@ -131,7 +131,8 @@ function eachChange(was: readonly GroupObservation[], is: readonly GroupObservat
 
 /** The table after `moment`. Its `rows` are the very same map if no member says anything new. */
 export function tableAt(before: GroupTable, moment: ClusterMoment, lagEntries: number): GroupTable {
-  const lists = new Map(moment.observations.flatMap((each) => (each.reachability === 'ok' ? [[each.nodeId, dataGroups(each)] as const] : [])))
+  const listOf = (each: NodeObservation) => (each.groups === before.lists.get(each.nodeId) ? each.groups : dataGroups(each))
+  const lists = new Map(moment.observations.flatMap((each) => (each.reachability === 'ok' ? [[each.nodeId, listOf(each)] as const] : [])))
   const silent = new Set(moment.observations.flatMap(({ nodeId }) => (lists.has(nodeId) ? [] : [nodeId])))
   const terms = JSON.stringify([lagEntries, ...[...silent].sort()])
   // An empty shape marks a row of which more than figures changed.
