@@ -23,7 +23,7 @@ test('the Replication page tells at which stage a standby is behind, and what sl
     await cluster.sql('p1', `select pg_create_logical_replication_slot('reporting', 'pgoutput')`)
     await cluster.sql('p3', 'select pg_wal_replay_pause()')
     await cluster.sql('p1', `insert into notes select repeat('x', 100) from generate_series(1, 20000)`)
-    await expect(members.getByRole('row', { name: /^p3/ })).toContainText(/steps in to confirm.*MiB.*loses .* a second/)
+    await expect(members.getByRole('row', { name: /^p3/ })).toContainText(/steps in to confirm.*MiB.*grows by/)
     await expect(members.getByRole('row', { name: /^p2/ })).toContainText(/each commit waits for it.*nothing to replay/)
     await expect(page.getByRole('table', { name: 'Slots' }).getByRole('row', { name: /^reporting/ })).toContainText(/logical, database postgres\s*no.*MiB/)
     await expect(page.getByRole('region', { name: 'Log kept for slots' })).toContainText('reporting on p1')

@@ -87,6 +87,7 @@ export default {
   'state.unknown.no-answer': '未知。还没有成员应答。',
   'state.unknown.silent': '未知。已 {forMs} 没有收到任何消息。',
   'state.unknown.last-seen': '未知。已 {forMs} 没有收到任何消息；最后一次看到时{lastKey}。',
+  'state.unknown.primary': '未知。有 {answering} 个备库应答，但无法询问任何主节点。',
   'state.unknown.partly': '未知。{voters} 个投票成员中有 {answering} 个应答，不足以判断。',
   'state.behind.unseen': '本控制台落后了。显示的内容是 {forMs} 前的。',
   'state.behind.last-seen': '本控制台落后了。显示的内容是 {forMs} 前的；最后一次看到时集群{lastKey}。',

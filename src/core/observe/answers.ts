@@ -176,6 +176,7 @@ function withoutQuorum(findings: Findings, { outage }: Beginnings): Sentence {
 }
 
 function notKnown(survey: Survey, margin: QuorumMargin, earlier: Earlier): Sentence {
+  if (margin.answering > 0 && survey.rule === 'primary') return sentence('state.unknown.primary', { answering: margin.answering })
   if (margin.answering > 0) return sentence('state.unknown.partly', { answering: margin.answering, voters: margin.voters })
   const answers = [...earlier.answeredAtMs.values()]
   for (const { observation } of survey.voices) if (observation?.reachability === 'ok') answers.push(observation.atMs)

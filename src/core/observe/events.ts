@@ -6,6 +6,7 @@ import { disagreementsOf } from './disagreements'
 import { linkKey, NOTHING_EARLIER, type Earlier } from './earlier'
 import { knownData } from './lost-data'
 import { lacksMajority, marginOf, stateOf } from './margin'
+import { whyPrimaryStopped } from './primary'
 import { fenceParameters, listed, lossInWords, sentence } from './sentence'
 import { reignKey } from './since'
 import { conflictsIn, tooFewFor } from './store'
@@ -165,6 +166,7 @@ function memberEvents({ before, after }: Pair): Draft[] {
 function quorumLost(survey: Survey, counts: Sentence['parameters']): Sentence {
   if (survey.lineup !== null) return whyWritesWait(survey).sentence
   if (survey.rule === 'last-view') return whyViewStopped(survey).sentence
+  if (survey.rule === 'primary') return whyPrimaryStopped(survey).sentence
   return typeof survey.rule === 'object' ? tooFewFor(survey, survey.rule) : sentence('event.quorum-lost', counts)
 }
 

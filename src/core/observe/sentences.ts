@@ -97,6 +97,7 @@ export const SENTENCES = {
   'state.unknown.no-answer': [],
   'state.unknown.silent': ['forMs'],
   'state.unknown.last-seen': ['forMs', 'lastKey'],
+  'state.unknown.primary': ['answering'],
   'state.unknown.partly': ['answering', 'voters'],
   'state.behind.unseen': ['forMs'],
   'state.behind.last-seen': ['forMs', 'lastKey'],

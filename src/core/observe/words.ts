@@ -95,6 +95,7 @@ export const ENGLISH = {
   'state.unknown.no-answer': 'Unknown. No member has answered yet.',
   'state.unknown.silent': 'Unknown. Nothing heard for {forMs}.',
   'state.unknown.last-seen': 'Unknown. Nothing heard for {forMs}; last seen {lastKey}.',
+  'state.unknown.primary': 'Unknown. {answering} standby answers, and no primary can be asked. | Unknown. {answering} standbys answer, and no primary can be asked.',
   'state.unknown.partly': 'Unknown. {answering} of {voters} voters answers, too few to tell. | Unknown. {answering} of {voters} voters answer, too few to tell.',
   'state.behind.unseen': 'This console is behind. What it shows is {forMs} old.',
   'state.behind.last-seen': 'This console is behind. What it shows is {forMs} old; the cluster was last seen {lastKey}.',

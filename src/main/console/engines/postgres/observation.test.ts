@@ -102,7 +102,7 @@ test('a primary shows the standbys that nobody can ask, and hints where they may
 })
 
 test('a standby hints at its primary, and does not say that writes have stopped while it is fed', () => {
-  expect(seen({ 'db2:7021': P2 })).toMatchObject({ state: 'unknown', codes: ['postgres.upstream-unknown'], answers: [{ hints: ['db2:9769'] }] })
+  expect(seen({ 'db2:7021': P2 })).toMatchObject({ text: 'Unknown. 1 standby answers, and no primary can be asked.', codes: ['postgres.upstream-unknown'], answers: [{ hints: ['db2:9769'] }] })
   for (const conninfo of [`host='a,b' port=1,2`, 'postgresql://a:1,b:2/x?application_name=y']) expect(seen(local({ ...P3_CUT_OFF, conninfo })).answers[0]?.hints).toEqual(['a:1', 'b:2'])
 })
 

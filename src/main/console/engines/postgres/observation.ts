@@ -115,7 +115,8 @@ function groupOf(status: Status, leaderId: GroupObservation['leaderId'], served:
   const last = positionIn(status, endOf(status))
   return {
     groupId: 'wal', rule: 'primary', failover: 'manual', role: primary === null ? 'standby' : 'primary', fence: { kind: 'pg-timeline', value: timelineOf(status) }, leaderId, members: NOT_REPORTED,
-    log: logWith(primary === null ? { last, persisted: last, applied: positionIn(status, standby?.replayed ?? null) } : { last, persisted: positionIn(status, primary.flushed), committed: last, applied: last }),
+    // A standby gets only WAL that is on the disk of its primary.
+    log: logWith(primary === null ? { last, persisted: last, committed: last, applied: positionIn(status, standby?.replayed ?? null) } : { last, persisted: positionIn(status, primary.flushed), committed: last, applied: last }),
     peers: served.map(({ peer }) => peer), slots: status.slots.map((slot) => slotOf(status, slot)), ...(commitsWait(status) && { waitsFor: confirmationOf(status, served) }),
   }
 }

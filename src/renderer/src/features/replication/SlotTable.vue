@@ -3,16 +3,15 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown } from '../../../../core/observation'
-import { useFormat } from '../../composables'
 import { Figure, Panel } from '../../ui'
+import { lagText } from './model'
 import type { Word } from './primary'
 
 const props = defineProps<{ words: readonly Word[] }>()
-const { t } = useI18n()
-const format = useFormat()
+const { t, locale } = useI18n()
 const rows = computed(() => props.words.flatMap(({ nodeId, name: member, group }) => (group.slots ?? []).toSorted((one, other) => one.name.localeCompare(other.name)).map((slot) => ({
   ...slot, member, key: `${nodeId} ${slot.name}`, isTroubled: slot.state !== 'kept' || (!slot.isActive && group.role === 'primary'),
-  keeps: isUnknown(slot.keptBytes) ? slot.keptBytes : format.value.bytes(slot.keptBytes),
+  keeps: isUnknown(slot.keptBytes) ? slot.keptBytes : lagText(Number(slot.keptBytes), 'bytes', locale.value),
 }))))
 </script>
 

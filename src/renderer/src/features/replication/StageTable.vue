@@ -38,9 +38,10 @@ function figuresOf(lag: FollowerLag) {
   const behind = props.stages.map((stage) => ({ stage, distance: behindOf(lag, props.unit)[stage] ?? unknown('not-reported') }))
   const marks = behind.flatMap(({ stage, distance }) => (isUnknown(distance) ? [] : [{ stage, distance: Number(distance) }]))
   return {
-    marks, furthest: Math.max(0, ...marks.map(({ distance }) => distance)), course: courseText(lag), isFalling: courseOf(lag, props.unit) === 'falling',
+    // Of stages at one place, the last says that the others are there too.
+    marks: marks.filter(({ distance }, at) => distance !== marks[at + 1]?.distance), furthest: Math.max(0, ...marks.map(({ distance }) => distance)), course: courseText(lag), isFalling: courseOf(lag, props.unit) === 'falling',
     cells: behind.map(({ stage, distance }) => ({ stage, value: isUnknown(distance) ? distance : text(distance) })),
-    time: isUnknown(lag.seconds) ? lag.seconds : lag.seconds < 60 ? format.value.milliseconds(lag.seconds * 1_000) : format.value.span(lag.seconds * 1_000),
+    time: isUnknown(lag.seconds) ? lag.seconds : courseOf(lag, props.unit) === 'level' ? unknown('not-measured') : lag.seconds < 60 ? format.value.milliseconds(lag.seconds * 1_000) : format.value.span(lag.seconds * 1_000),
   }
 }
 
@@ -111,7 +112,7 @@ th, td { padding: var(--space-2) var(--space-3); text-align: start; overflow-wra
 tbody tr { border-top: 1px solid var(--line); }
 .who { width: 250px; }
 .end { width: 88px; padding-left: 0; text-align: end; }
-.course { width: 168px; }
+.course { width: 180px; }
 small { display: block; padding-left: 22px; font-weight: var(--weight-normal); }
 .name, .stage { display: inline-flex; align-items: center; gap: 6px; }
 .name { font-weight: var(--weight-strong); }
@@ -126,7 +127,8 @@ thead .track { height: 1lh; }
 .track .grid { top: 0; bottom: 0; border-left: 1px solid var(--line); }
 .track .edge { border-color: var(--line-control); }
 .reach { right: 0; margin-top: -1px; border-top: 2px solid var(--text-3); }
-.position { right: var(--space-3); transform: translateY(-50%); font-size: var(--text-s); font-variant-numeric: tabular-nums; }
+.troubled .position { background: var(--state-risk-soft); }
+.position { right: var(--space-3); background: var(--surface-2); transform: translateY(-50%); font-size: var(--text-s); font-variant-numeric: tabular-nums; }
 @media (max-width: 1180px) { .who { width: 170px; } .end { width: 76px; } .course { width: 150px; } }
 @media (max-width: 960px) { .drawn { display: none; } .who, .end { width: auto; } td :deep(.figure) { white-space: normal; } }
 </style>

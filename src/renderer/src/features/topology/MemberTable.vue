@@ -55,7 +55,7 @@ tr > :first-child { padding-left: var(--space-3); }
 tr > :last-child { width: 84px; padding-right: var(--space-3); }
 thead { border-bottom: 1px solid var(--line); }
 tbody tr:hover { background: var(--surface-hover); }
-.end { width: 54px; text-align: right; }
+.end { width: 64px; text-align: right; }
 .name { display: flex; align-items: center; gap: 6px; font-weight: var(--weight-strong); }
 .stale { color: var(--text-3); }
 .down { color: var(--state-lost); }

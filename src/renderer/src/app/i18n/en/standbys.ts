@@ -7,7 +7,7 @@ export default {
   sync: { sync: 'each commit waits for it', quorum: 'one of those that confirm', potential: 'steps in to confirm', async: 'no commit waits for it' },
   notes: { 'fed-by': 'behind {name}, which feeds it', silent: 'does not answer', 'left-behind': 'left behind in {fence}', detached: 'gets nothing from the primary', rival: 'takes writes, too' },
   waits: 'Each commit waits for {count} of: {names}', waitsInVain: 'Commits wait, and no standby can confirm them', noWait: 'Commits wait for no standby',
-  course: { steady: 'steady', falling: 'loses {rate} a second', gaining: 'level in {eta}' },
+  course: { steady: 'steady', falling: 'grows by {rate}/s', gaining: 'level in {eta}' },
   lag: 'Lag over time', kept: 'Log kept for slots', keptOn: '{slot} on {name}',
   slots: {
     heading: 'Slots', note: 'what each keeps from being deleted', slot: 'Slot', on: 'On', kind: 'Kind', inUse: 'In use', keeps: 'Keeps', yes: 'yes', no: 'no',
