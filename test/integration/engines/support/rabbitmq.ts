@@ -43,6 +43,10 @@ export class RabbitMq {
     return `127.0.0.1:${this.#portOf(node, 0)}`
   }
 
+  metricsEndpointOf(node: string): string {
+    return `127.0.0.1:${this.#portOf(node, 1)}`
+  }
+
   target(node: string = NODES[0]): Target {
     return { engine: 'rabbitmq', endpoints: [this.endpointOf(node)], tls: null, auth: MONITOR }
   }

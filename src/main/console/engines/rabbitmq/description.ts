@@ -1,8 +1,9 @@
 import type { Expected } from '../engine'
+import { EXPORTED } from './exported'
 import { RULES } from './rules'
 
 export const RABBITMQ: Expected = {
   id: 'rabbitmq', name: 'RabbitMQ', tls: { scheme: 'rabbitmqs' }, defaultPort: 15672, fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'], needsPassword: true,
-  greeting: { path: '/api/overview', pattern: /realm="RabbitMQ Management"/ }, rules: RULES, intervalMsMin: 2_000,
+  greeting: { path: '/api/overview', pattern: /realm="RabbitMQ Management"/ }, rules: RULES, exported: EXPORTED, intervalMsMin: 2_000,
   atHand: () => import('./at-hand'),
 }
