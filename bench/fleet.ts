@@ -3,11 +3,11 @@
  * default limits. Exit code 1 if a budget is missed.
  */
 import { parseArgs } from 'node:util'
-import { rounded, say } from './commit/clients'
+import { say } from './commit/clients'
 import { measureCluster } from './fleet/cluster'
 import { measureEtcd } from './fleet/etcd'
 import { measureHosts, measureJump } from './fleet/hosts'
-import { cleanUp, type Figure } from './fleet/stage'
+import { asJson, judged, type Figure } from './fleet/stage'
 
 const PARTS = new Map([['hosts', measureHosts], ['jump', measureJump], ['cluster', measureCluster], ['etcd', measureEtcd]])
 
@@ -17,17 +17,6 @@ if (!asked.every((name) => PARTS.has(name))) {
   say(`Parts: ${[...PARTS.keys()].join(', ')}`)
   process.exit(2)
 }
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => void cleanUp().finally(() => process.exit(1)))
-
-const isMet = ({ value, atMost = Infinity, atLeast = -Infinity }: Figure): boolean => value <= atMost && value >= atLeast
 const figures: Figure[] = []
-for (const [name, measure] of PARTS) {
-  if (!asked.includes(name)) continue
-  for (const figure of await measure().finally(cleanUp)) {
-    const { what, value, atMost, atLeast = 0 } = figure
-    say(`${isMet(figure) ? 'met   ' : 'MISSED'} ${what}: ${rounded(value)} (${atMost === undefined ? `at least ${rounded(atLeast)}` : `at most ${atMost}`})`)
-    figures.push(figure)
-  }
-}
-console.log(JSON.stringify(figures.map((figure) => ({ ...figure, isMet: isMet(figure) })), (_key, each: unknown) => (typeof each === 'number' ? rounded(each) : each), 2))
-process.exitCode = figures.every(isMet) ? 0 : 1
+for (const [name, measure] of PARTS) if (asked.includes(name)) figures.push(...await judged(measure))
+console.log(asJson(figures))

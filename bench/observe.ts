@@ -1,60 +1,26 @@
 /**
- * What a console derives each time that members have spoken: the whole of a large cluster with 3 links for each member, every answer new.
- * Times are of the processor: other work on this machine then changes little. Options: --members 1000 --rounds 20
+ * npm run bench -- observe [--only clusters,queues,members] [--clusters 100] [--rounds 6] [--members 1000] [--profile]: what observing costs. `--rounds` of 5 s are measured with
+ * all clusters, and `--profile` writes a profile of that console into out/bench/profiles. Exit code 1 if a budget of the part `clusters` is missed.
  */
 import { parseArgs } from 'node:util'
-import { diff } from '../src/core/base'
-import { unknown, type ClusterMoment, type NodeObservation } from '../src/core/observation'
-import { applyChange, derive, eventsBetween, NOTHING_EARLIER, remember, type ClusterDerivation } from '../src/core/observe'
+import { say } from './commit/clients'
+import { asJson, judged } from './fleet/stage'
+import { manyClusters } from './observe/clusters'
+import { largeCluster } from './observe/large-cluster'
 import { manyQueues } from './observe/queues'
 
-const { values: options } = parseArgs({ options: { members: { type: 'string', default: '1000' }, rounds: { type: 'string', default: '20' } } })
-const members = Number(options.members)
-const names = Array.from({ length: members }, (_, i) => `n${String(i)}`)
-const LINKS = 3
-const none = unknown('not-measured')
+const { values } = parseArgs({ options: {
+  only: { type: 'string' }, clusters: { type: 'string', default: '100' }, rounds: { type: 'string', default: '6' }, members: { type: 'string', default: '1000' }, profile: { type: 'boolean', default: false },
+} })
+const PARTS = new Map<string, () => unknown>([
+  ['clusters', () => judged(() => manyClusters(Number(values.clusters), Number(values.rounds), values.profile))], ['queues', manyQueues], ['members', () => largeCluster(Number(values.members))],
+])
 
-function said(index: number, atMs: number): NodeObservation {
-  const nodeId = names[index] ?? ''
-  const position = { unit: 'entries', lineage: 'c', value: BigInt(atMs) } as const
-  const lag = { entries: 5n, bytes: none, seconds: none, silentForMs: 5, basis: 'leader-progress' } as const
-  return {
-    clusterId: 'c', nodeId, name: nodeId, atMs, rttMs: 1, source: { endpoint: nodeId, path: 'simulated' }, reachability: 'ok', alarms: [], version: '1',
-    storage: { usedBytes: none, inUseBytes: none, quotaBytes: none }, extras: {},
-    links: Array.from({ length: LINKS }, (_, i) => ({
-      peerId: names[(index + i + 1) % members] ?? '', connected: true, rttMs: 1, bytesPerSecond: 10, messagesPerSecond: { append: 3 }, silentForMs: 5,
-    })),
-    groups: [{
-      groupId: 'g', role: index === 0 ? 'leader' : 'follower', fence: { kind: 'raft-term', value: 7n }, leaderId: 'n0',
-      members: names.map((id) => ({ id, name: id, address: id, voter: true })),
-      log: { firstAvailable: position, last: position, persisted: position, committed: position, applied: position, keptAfter: 7n },
-      peers: index === 0 ? names.slice(1).map((id) => ({ id, stage: 'flushed', position, lag, flow: 'replicate' })) : [],
-    }],
-  }
+const asked = values.only?.split(',') ?? [...PARTS.keys()]
+if (!asked.every((name) => PARTS.has(name))) {
+  say(`Parts: ${[...PARTS.keys()].join(', ')}`)
+  process.exit(2)
 }
-
-const expected = names.map((id) => ({ id, name: id, endpoint: id, voter: true }))
-const tookMs: Record<'arrive' | 'derive' | 'events' | 'remember' | 'compare' | 'copy', number[]> = { arrive: [], derive: [], events: [], remember: [], compare: [], copy: [] }
-const timed = <Value>(step: keyof typeof tookMs, work: () => Value): Value => {
-  const start = process.cpuUsage()
-  const value = work()
-  tookMs[step].push(process.cpuUsage(start).user / 1_000)
-  return value
-}
-let moment: ClusterMoment = { clusterId: 'c', atMs: 0, expected, observations: [] }
-let earlier = NOTHING_EARLIER
-let shown: ClusterDerivation | null = null
-for (let round = 1; round <= Number(options.rounds); round++) {
-  const before = moment
-  const atMs = 1_000_000 + round * 500
-  const answers = names.map((_, index) => said(index, atMs))
-  timed('arrive', () => { moment = answers.reduce(applyChange, moment) })
-  timed('events', () => eventsBetween(before, moment, undefined, earlier))
-  const derivation = timed('derive', () => derive(moment, atMs, undefined, earlier))
-  earlier = timed('remember', () => remember(earlier, moment))
-  timed('compare', () => diff(shown, derivation))
-  timed('copy', () => structuredClone(moment))
-  shown = derivation
-}
-const median = (values: readonly number[]): number => Number((values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0).toFixed(1))
-console.log(JSON.stringify({ members, links: members * LINKS, medianMs: Object.fromEntries(Object.entries(tookMs).map(([step, values]) => [step, median(values)])), manyQueues: manyQueues() }, null, 2))
+const results: Record<string, unknown> = {}
+for (const [name, measure] of PARTS) if (asked.includes(name)) results[name] = await measure()
+console.log(asJson(results))

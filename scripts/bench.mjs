@@ -34,17 +34,22 @@ await runStep(async () => {
   if (existsSync(path.join(folder, `${name}.mjs`))) run(path.join(folder, `${name}.mjs`))
   else {
     const { build } = await import('vite')
-    const bundle = (entry, source, noExternal) => build({
+    const bundle = (entry, source, noExternal, codeSplitting = false) => build({
       configFile: false, root, logLevel: 'error', publicDir: false,
       ssr: { noExternal },
       build: {
         ssr: true, outDir: out, emptyOutDir: false, target: 'node20', minify: false, reportCompressedSize: false,
-        rolldownOptions: { input: { [entry]: source }, output: { format: 'es', entryFileNames: '[name].mjs', codeSplitting: false } },
+        rolldownOptions: { input: { [entry]: source }, output: { format: 'es', entryFileNames: '[name].mjs', codeSplitting } },
       },
     })
     await bundle('agent', path.join(root, 'src/runtime/agent/main.ts'), true)
     await bundle('client-process', path.join(folder, 'commit/client-process.ts'), [])
     if (name === 'fleet') await bundle('console-process', path.join(folder, 'fleet/console-process.ts'), [])
+    if (name === 'observe') {
+      // In chunks, so that the console loads the library of an engine only when it needs it, as the app does.
+      await bundle('observe-console', path.join(folder, 'observe/console-process.ts'), [], true)
+      await bundle('observe-members', path.join(folder, 'observe/members-process.ts'), [])
+    }
     await bundle(name, path.join(folder, `${name}.ts`), [])
     run(path.join(out, `${name}.mjs`))
   }

@@ -5,6 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import type { Result } from '../../src/core/base'
+import { rounded, say } from '../commit/clients'
 
 export interface Figure {
   /** With its unit. */
@@ -25,6 +26,20 @@ export const atEnd = (end: () => unknown): void => void ends.push(end)
 export async function cleanUp(): Promise<void> {
   for (let end = ends.pop(); end !== undefined; end = ends.pop()) await end()
 }
+
+/** Measures, ends what was started, and tells each figure beside its budget. A budget that is missed makes the exit code 1. */
+export async function judged(measure: () => Promise<readonly Figure[]>): Promise<readonly (Figure & { readonly isMet: boolean })[]> {
+  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => void cleanUp().finally(() => process.exit(1)))
+  return (await measure().finally(cleanUp)).map((figure) => {
+    const { what, value: measured, atMost, atLeast } = figure
+    const isMet = measured <= (atMost ?? Infinity) && measured >= (atLeast ?? -Infinity)
+    say(`${isMet ? 'met   ' : 'MISSED'} ${what}: ${rounded(measured)} (${atMost === undefined ? `at least ${rounded(atLeast ?? 0)}` : `at most ${atMost}`})`)
+    if (!isMet) process.exitCode = 1
+    return { ...figure, isMet }
+  })
+}
+
+export const asJson = (results: unknown): string => JSON.stringify(results, (_key, each: unknown) => (typeof each === 'number' && !Number.isInteger(each) ? rounded(each) : each), 2)
 
 export function value<Value>(result: Result<Value>): Value {
   if (!result.ok) throw new Error(result.error.message)

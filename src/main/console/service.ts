@@ -217,7 +217,7 @@ export class ConsoleService {
     clearTimeout(this.nextRound)
     if (this.stopping) return
     this.nextRound = setTimeout(() => this.askMembers(), this.settings.get().pollIntervalMs)
-    this.engines.ask()
+    this.engines.ask(this.settings.get().pollIntervalMs)
     this.sandbox.ask()
   }
 

@@ -32,7 +32,8 @@ describe.skipIf(!prometheusInstalled())('charts reach back', () => {
     const cluster = await PatroniCluster.start()
     onTestFinished(() => cluster.close())
     const [leader, [held = '', other = '']] = [await cluster.leader(), await cluster.standbys()]
-    await cluster.sql(held, 'select pg_wal_replay_pause()')
+    // Patroni would resume a replay that was paused.
+    process.kill(Number(await cluster.sql(held, "select pid from pg_stat_activity where backend_type = 'startup'")), 'SIGSTOP')
     await cluster.sql(leader, 'set synchronous_commit = local; create table rows as select generate_series(1, 50000)')
     const lag = await borrowed(cluster.target(), [leader, held, other].map((name) => cluster.endpointOf(name)), 'patroni_xlog_location', 'lag-bytes')
     expect(Object.fromEntries(Object.entries(lag).map(([pair, bytes]) => [pair, bytes > 1e6]))).toEqual({ [`${leader} to ${held}`]: true, [`${leader} to ${other}`]: false })

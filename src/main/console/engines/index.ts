@@ -30,6 +30,8 @@ export { engineOf, ENGINES, KNOWN_ENGINES } from './table'
 
 /** Attached clusters at one console. */
 const CLUSTERS_MAX = 200
+/** From the questions to one cluster to those to the next. */
+const TURN_MS_MAX = 50
 
 type Attempt<Value> = Result<Value, ReachCode>
 
@@ -157,13 +159,16 @@ export class Engines {
     return observations
   }
 
-  /** Asks every member of every cluster what it says. */
-  ask(): void {
-    for (const [clusterId, attached] of this.#attached) {
+  /** Asks every member of every cluster what it says. Clusters take turns within `withinMs`, so that no answer waits for those of all the others. */
+  ask(withinMs = 0): void {
+    const turnMs = Math.min(TURN_MS_MAX, withinMs / this.#attached.size)
+    for (const [place, [clusterId, attached]] of [...this.#attached].entries()) {
       if (!attached.beginsRound()) continue
-      this.observeAll(clusterId).catch((error: unknown) => {
+      const observe = (): void => void this.observeAll(clusterId).catch((error: unknown) => {
         this.#ports.log.error(`Observing ${attached.info.name} stopped: ${error instanceof Error ? error.message : String(error)}`)
       })
+      if (place * turnMs === 0) observe()
+      else setTimeout(observe, place * turnMs).unref()
     }
   }
 

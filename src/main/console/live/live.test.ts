@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { ViewChange } from '../../../contract/clusters'
 import { applyPatch } from '../../../core/base'
 import { silentObservation, unknown, type NodeObservation } from '../../../core/observation'
-import { DEFAULT_THRESHOLDS } from '../../../core/observe'
+import { DEFAULT_THRESHOLDS, thresholdsFor } from '../../../core/observe'
 import { createLive, type Live, type Settled } from './live'
 
 const none = unknown('not-measured')
@@ -80,6 +80,24 @@ describe('live', () => {
     vi.advanceTimersByTime(10_000)
     live.tick()
     expect(settled.at(-1)).toMatchObject({ observations: [], derivation: { state: 'unknown' } })
+  })
+
+  it('derives a cluster that is well and rarely asked less often, and one that is not at each beat', () => {
+    live.close()
+    live = createLive({ nowMs: Date.now, delayMs: () => 0, thresholds: () => thresholdsFor(5_000), onSettled: (each) => settled.push(each) })
+    live.expected('c', ['n1', 'n2', 'n3'].map((id) => ({ id, name: id, endpoint: id, voter: true })))
+    const viewsIn = (beats: number): number => {
+      settled = []
+      for (let beat = 0; beat < beats; beat += 1) {
+        vi.advanceTimersByTime(500)
+        live.tick()
+      }
+      return settled.length
+    }
+    round('n1', 1n)
+    expect(viewsIn(9)).toBe(1)
+    viewsIn(51)
+    expect([settled.at(-1)?.derivation.state, viewsIn(9)]).toEqual(['unknown', 9])
   })
 
   it('blames no member for its own delay: what it knew stays, marked as old', () => {

@@ -11,6 +11,8 @@ import {
 const GATHER_MS = 40
 /** A view is derived again without a new answer only at this age. At the usual poll interval the next answers come sooner. */
 const RENEW_AFTER_MS = 1_050
+/** The same for a cluster that is well and rarely asked. Alerts and incidents take 5 s without a view for a time in which nobody watched. */
+const RENEW_CALM_AFTER_MS = 2_600
 
 export interface Settled {
   readonly moment: ClusterMoment
@@ -73,6 +75,14 @@ function settle(entry: Entry, options: Omit<LiveOptions, 'onSettled'>): Settled 
   const events = observations.length > 0 ? eventsBetween(told, moment, thresholds, earlier) : []
   Object.assign(entry, { timer: null, pending: [], changed: false, isAnswered: observations.length > 0, earlier: remember(earlier, moment, thresholds), view, told: observations.length > 0 ? moment : told } satisfies Partial<Entry>)
   return { moment, observations, events, changed, derivation: view.derivation }
+}
+
+/** Time alone changes nothing of a cluster without issues until an answer grows stale. */
+function isDue({ view, isAnswered }: Entry, nowMs: number): boolean {
+  if (view === null) return true
+  const { moment: { atMs, observations }, derivation: { state, issues }, thresholds: { staleAfterMs } } = view
+  const isCalm = state === 'quorate' && issues.length === 0 && observations.every((each) => nowMs + 2 * RENEW_CALM_AFTER_MS - each.atMs < staleAfterMs)
+  return Math.abs(nowMs - atMs) >= (isCalm ? RENEW_CALM_AFTER_MS : isAnswered === true ? RENEW_AFTER_MS : 0)
 }
 
 function expectMembers(entry: Entry, zones: ReadonlyMap<string, string> | undefined, members = entry.members ?? []): void {
@@ -162,7 +172,7 @@ export function createLive(options: LiveOptions) {
     },
     /** Time passed: what nobody renewed gets older. */
     tick: (): void => {
-      for (const entry of entries.values()) if (!entry.timer && (!entry.isAnswered || Math.abs(options.nowMs() - (entry.view?.moment.atMs ?? 0)) >= RENEW_AFTER_MS)) tell(entry)
+      for (const entry of entries.values()) if (!entry.timer && isDue(entry, options.nowMs())) tell(entry)
     },
     /** The next moment of each cluster is compared with nothing: what lies between was not seen. */
     forgetBefore: (): void => {

@@ -1,0 +1,136 @@
+/** One console observes 100 clusters of 3 to 5 members, while a window's client follows them all. */
+import { execFileSync, spawn, type ChildProcess } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import type { Socket } from 'node:net'
+import { tmpdir } from 'node:os'
+import path from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
+import type { ClusterView } from '../../src/contract/clusters'
+import { applyPatch } from '../../src/core/base'
+import { inWords } from '../../src/main/console/words'
+import { socketChannel } from '../../src/wire/channel'
+import { clientOver } from '../../src/wire/client'
+import { freePorts } from '../../test/integration/support/ports'
+import { until } from '../../test/integration/support/until'
+import { say } from '../commit/clients'
+import { startEtcd } from '../commit/servers'
+import { atEnd, percentile, startNode, TIMEOUT_MS, value, type Figure } from '../fleet/stage'
+import type { Usage } from './console-process'
+import type { Plan } from './members-process'
+
+const INTERVAL_MS = 5_000
+const ATTACHING_INTERVAL_MS = 60_000
+const ENGINES = ['etcd', 'redis', 'zookeeper', 'patroni'] as const
+/** Rounds before a measurement, in which connections are made and code is compiled. */
+const WARM_UP_ROUNDS = 2
+
+interface Place {
+  readonly engine: string
+  readonly endpoint: string
+  readonly members: number
+}
+
+const wordsOn = (view: ClusterView | undefined): string => (view ? [inWords(view.derivation.sentence), ...view.moment.observations.flatMap(({ reason }) => reason ?? [])].join(' ') : '')
+
+async function ask<Answer>(child: ChildProcess, order: Plan | number): Promise<Answer> {
+  child.send(order)
+  return (await once(child, 'message', { signal: AbortSignal.timeout(TIMEOUT_MS) }))[0] as Answer
+}
+
+/** Two clusters of etcd and one of Redis. Their pages are what the stand-ins of these engines play. */
+async function startReal(folder: string): Promise<{ readonly places: readonly Place[]; readonly recording: Plan['recording'] }> {
+  const places: Place[] = []
+  for (const name of ['one', 'other']) {
+    const etcd = await startEtcd(path.join(folder, name))
+    if (etcd === undefined) throw new Error('The part "clusters" needs etcd and Redis. On Debian: apt-get install etcd-server redis-server')
+    atEnd(() => etcd.stop())
+    places.push({ engine: 'etcd', endpoint: await etcd.leaderEndpoint(), members: 3 })
+  }
+  execFileSync('redis-server', ['--version'])
+  const [primary = '', ...replicas] = (await freePorts(3)).map(String)
+  for (const port of [primary, ...replicas]) {
+    const settings = ['--port', port, '--bind', '127.0.0.1', '--dir', folder, '--dbfilename', `${port}.rdb`, '--save', '', '--repl-diskless-sync-delay', '0']
+    const server = spawn('redis-server', [...settings, ...(port === primary ? [] : ['--replicaof', '127.0.0.1', primary])], { stdio: 'ignore' })
+    atEnd(() => server.kill('SIGKILL'))
+  }
+  const info = (): string => execFileSync('sh', ['-c', `redis-cli -p ${primary} info 2>&1 || true`], { encoding: 'utf8' })
+  await until('the replicas of Redis', TIMEOUT_MS, () => info().match(/state=online/g)?.length === replicas.length)
+  const page = async (at: string): Promise<string> => (await fetch(`http://${places[0]?.endpoint ?? ''}${at}`)).text()
+  const recording = { etcdMetrics: await page('/metrics'), etcdVars: await page('/debug/vars'), redisInfo: info() }
+  return { places: [...places, { engine: 'redis', endpoint: `127.0.0.1:${primary}`, members: 3 }], recording }
+}
+
+/** The console in a process of its own, and a window's client of it. */
+async function startWindow(folder: string, flags: readonly string[]) {
+  const { child } = startNode([...flags, 'out/bench/observe-console.mjs', path.join(folder, 'data')], ['ignore', 'inherit', 'inherit', 'pipe', 'ipc'])
+  // It ends by itself, which writes its profile.
+  atEnd(() => child.connected && (child.disconnect(), once(child, 'exit')))
+  const client = clientOver(socketChannel((child.stdio[3] as Socket).on('error', () => undefined)))
+  const views = new Map<string, ClusterView>()
+  /** By cluster: when its view last began to show a member that does not answer. */
+  const failedAtMs = new Map<string, number>()
+  client.open('clusters.views', {}, ({ clusterId, patch }) => {
+    const view = applyPatch(views.get(clusterId), patch) as ClusterView
+    views.set(clusterId, view)
+    if (view.derivation.topology.nodes.every(({ reachability }) => reachability === 'ok')) failedAtMs.delete(clusterId)
+    else if (!failedAtMs.has(clusterId)) failedAtMs.set(clusterId, Date.now())
+  })
+  for (const stream of ['clusters.watch', 'health.watch', 'incidents.watch'] as const) client.open(stream, {}, () => undefined)
+  const wanted = new Map<string, Place>()
+  const isWell = ([id, { members }]: readonly [string, Place]): boolean => views.get(id)?.derivation.state === 'quorate' && views.get(id)?.moment.observations.length === members
+  return {
+    failedAtMs,
+    attach: async (places: readonly Place[]): Promise<string[]> => {
+      value(await client.call('system.setSettings', { pollIntervalMs: ATTACHING_INTERVAL_MS }))
+      for (const place of places) {
+        const target = { engine: place.engine, endpoints: [place.endpoint], tls: null, auth: null }
+        const attach = () => client.call('engines.attach', { name: `${place.engine} ${wanted.size + 1}`, target })
+        // A busy machine may let the first try run out of time.
+        wanted.set(await until(`${place.endpoint} to be attached`, TIMEOUT_MS, () => attach().then((tried) => (tried.ok ? tried.value.id : void say(tried.error.message)))), place)
+      }
+      value(await client.call('system.setSettings', { pollIntervalMs: INTERVAL_MS }))
+      await until('all clusters to be well', 2 * INTERVAL_MS, () => [...wanted].every(isWell)).catch(() => undefined)
+      return [...wanted.keys()].slice(-places.length)
+    },
+    measure: async (rounds: number) => {
+      await pause(WARM_UP_ROUNDS * INTERVAL_MS)
+      const [before, beganMs, residentMb] = [await ask<Usage>(child, 0), performance.now(), [] as number[]]
+      for (let second = 0; second < (rounds * INTERVAL_MS) / 1_000; second += 1) residentMb.push((await ask<Usage>(await pause(1_000, child), 0)).residentMb)
+      const coreShare = ((await ask<Usage>(child, 0)).cpuMs - before.cpuMs) / (performance.now() - beganMs)
+      for (const [id] of [...wanted].filter((each) => !isWell(each))) say(`Not well: ${id} ${wordsOn(views.get(id))}`)
+      return { coreShare, residentMb: Math.max(...residentMb), clustersWell: [...wanted].filter(isWell).length }
+    },
+  }
+}
+
+export async function manyClusters(count: number, rounds: number, isProfiled: boolean): Promise<readonly Figure[]> {
+  const folder = mkdtempSync(path.join(tmpdir(), 'quorate-observe-'))
+  atEnd(() => rmSync(folder, { recursive: true, force: true }))
+  const { places: real, recording } = await startReal(folder)
+  const clusters: Plan['clusters'][number][] = []
+  for (let at = 0; at < count - real.length; at += 1) clusters.push({ engine: ENGINES[at % ENGINES.length] ?? 'etcd', ports: await freePorts(3 + (at % 3)) })
+  const members = startNode(['out/bench/observe-members.mjs'], ['ignore', 'inherit', 'inherit', 'ipc']).child
+  await ask(members, { recording, clusters })
+  const played = clusters.map(({ engine, ports }) => ({ engine, endpoint: `127.0.0.1:${ports[0] ?? 0}`, members: ports.length }))
+
+  const window = await startWindow(folder, isProfiled ? ['--cpu-prof', '--cpu-prof-dir=out/bench/profiles', '--cpu-prof-name=console.cpuprofile'] : [])
+  say('One cluster')
+  await window.attach(real.slice(0, 1))
+  const one = await window.measure(1)
+  say(`${count} clusters`)
+  const ids = (await window.attach([...real.slice(1), ...played])).slice(-played.length)
+  const all = await window.measure(rounds)
+  say(`A member dies in each of ${played.length} clusters`)
+  const diedAtMs = await ask<number[]>(members, INTERVAL_MS)
+  await until('the window to see each death', 3 * INTERVAL_MS, () => ids.every((id) => window.failedAtMs.has(id))).catch(() => say(`Not seen: ${ids.filter((id) => !window.failedAtMs.has(id)).join(' ')}`))
+  const tookMs = ids.map((id, at) => (window.failedAtMs.get(id) ?? Infinity) - (diedAtMs[at] ?? Number.NaN))
+  const memberCount = [...real, ...played].reduce((sum, place) => sum + place.members, 0)
+  return [
+    { what: 'clusters that are well', value: all.clustersWell, atLeast: count, from: { real: real.length, members: memberCount } },
+    { what: 'processor time of the console, % of a core', value: 100 * all.coreShare, atMost: 15, from: { withOneCluster: 100 * one.coreShare } },
+    { what: 'memory above that with one cluster, MB', value: all.residentMb - one.residentMb, atMost: 150, from: { oneMb: one.residentMb, allMb: all.residentMb } },
+    { what: 'deaths that the window saw, and not before they happened', value: tookMs.filter((ms) => ms >= 0 && ms < Infinity).length, atLeast: played.length },
+    { what: 'median from a change to the window, ms', value: percentile(tookMs, 0.5), atMost: INTERVAL_MS / 2 + 200, from: { leastMs: Math.min(...tookMs), mostMs: Math.max(...tookMs) } },
+  ]
+}
