@@ -17,7 +17,7 @@ import { say } from '../commit/clients'
 import { startEtcd } from '../commit/servers'
 import { atEnd, percentile, startNode, TIMEOUT_MS, value, type Figure } from '../fleet/stage'
 import type { Usage } from './console-process'
-import type { Plan } from './members-process'
+import type { Deaths, Plan } from './members-process'
 
 const INTERVAL_MS = 5_000
 const ATTACHING_INTERVAL_MS = 60_000
@@ -33,7 +33,7 @@ interface Place {
 
 const wordsOn = (view: ClusterView | undefined): string => (view ? [inWords(view.derivation.sentence), ...view.moment.observations.flatMap(({ reason }) => reason ?? [])].join(' ') : '')
 
-async function ask<Answer>(child: ChildProcess, order: Plan | number): Promise<Answer> {
+async function ask<Answer>(child: ChildProcess, order: Plan | Deaths | 0): Promise<Answer> {
   child.send(order)
   return (await once(child, 'message', { signal: AbortSignal.timeout(TIMEOUT_MS) }))[0] as Answer
 }
@@ -97,14 +97,15 @@ async function startWindow(folder: string, flags: readonly string[]) {
       await pause(WARM_UP_ROUNDS * INTERVAL_MS)
       const [before, beganMs, residentMb] = [await ask<Usage>(child, 0), performance.now(), [] as number[]]
       for (let second = 0; second < (rounds * INTERVAL_MS) / 1_000; second += 1) residentMb.push((await ask<Usage>(await pause(1_000, child), 0)).residentMb)
-      const coreShare = ((await ask<Usage>(child, 0)).cpuMs - before.cpuMs) / (performance.now() - beganMs)
+      const { cpuMs, heapMb } = await ask<Usage>(child, 0)
+      const coreShare = (cpuMs - before.cpuMs) / (performance.now() - beganMs)
       for (const [id] of [...wanted].filter((each) => !isWell(each))) say(`Not well: ${id} ${wordsOn(views.get(id))}`)
-      return { coreShare, residentMb: Math.max(...residentMb), clustersWell: [...wanted].filter(isWell).length }
+      return { coreShare, heapMb, residentMb: Math.max(...residentMb), clustersWell: [...wanted].filter(isWell).length }
     },
   }
 }
 
-export async function manyClusters(count: number, rounds: number, isProfiled: boolean): Promise<readonly Figure[]> {
+export async function manyClusters({ count, rounds, deaths, isProfiled }: Readonly<Record<'count' | 'rounds' | 'deaths', number>> & { readonly isProfiled: boolean }): Promise<readonly Figure[]> {
   const folder = mkdtempSync(path.join(tmpdir(), 'quorate-observe-'))
   atEnd(() => rmSync(folder, { recursive: true, force: true }))
   const { places: real, recording } = await startReal(folder)
@@ -119,18 +120,18 @@ export async function manyClusters(count: number, rounds: number, isProfiled: bo
   await window.attach(real.slice(0, 1))
   const one = await window.measure(1)
   say(`${count} clusters`)
-  const ids = (await window.attach([...real.slice(1), ...played])).slice(-played.length)
+  const ids = (await window.attach([...real.slice(1), ...played])).slice(-played.length).slice(0, deaths)
   const all = await window.measure(rounds)
-  say(`A member dies in each of ${played.length} clusters`)
-  const diedAtMs = await ask<number[]>(members, INTERVAL_MS)
+  say(`A member dies in each of ${ids.length} clusters`)
+  const diedAtMs = await ask<number[]>(members, { deaths: ids.length, intervalMs: INTERVAL_MS })
   await until('the window to see each death', 3 * INTERVAL_MS, () => ids.every((id) => window.failedAtMs.has(id))).catch(() => say(`Not seen: ${ids.filter((id) => !window.failedAtMs.has(id)).join(' ')}`))
   const tookMs = ids.map((id, at) => (window.failedAtMs.get(id) ?? Infinity) - (diedAtMs[at] ?? Number.NaN))
   const memberCount = [...real, ...played].reduce((sum, place) => sum + place.members, 0)
   return [
     { what: 'clusters that are well', value: all.clustersWell, atLeast: count, from: { real: real.length, members: memberCount } },
     { what: 'processor time of the console, % of a core', value: 100 * all.coreShare, atMost: 15, from: { withOneCluster: 100 * one.coreShare } },
-    { what: 'memory above that with one cluster, MB', value: all.residentMb - one.residentMb, atMost: 150, from: { oneMb: one.residentMb, allMb: all.residentMb } },
-    { what: 'deaths that the window saw, and not before they happened', value: tookMs.filter((ms) => ms >= 0 && ms < Infinity).length, atLeast: played.length },
+    { what: 'memory above that with one cluster, MB', value: all.residentMb - one.residentMb, atMost: 150, from: { oneMb: one.residentMb, allMb: all.residentMb, ...all.heapMb } },
+    { what: 'deaths that the window saw, and not before they happened', value: tookMs.filter((ms) => ms >= 0 && ms < Infinity).length, atLeast: ids.length },
     { what: 'median from a change to the window, ms', value: percentile(tookMs, 0.5), atMost: INTERVAL_MS / 2 + 200, from: { leastMs: Math.min(...tookMs), mostMs: Math.max(...tookMs) } },
   ]
 }

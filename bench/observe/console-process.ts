@@ -1,5 +1,6 @@
 /** The whole console, with its history: console-process FOLDER. A window speaks on descriptor 3. Each message of the parent is answered with what the process has used. */
 import { Socket } from 'node:net'
+import { getHeapSpaceStatistics } from 'node:v8'
 import { MEMORY_ONLY } from '../../src/contract/ports'
 import { fail } from '../../src/core/base'
 import { createConsole } from '../../src/main/console/service'
@@ -8,6 +9,8 @@ import { socketChannel } from '../../src/wire/channel'
 export interface Usage {
   readonly cpuMs: number
   readonly residentMb: number
+  /** What V8 has taken for new objects, and for all others. */
+  readonly heapMb: { readonly youngMb: number; readonly oldMb: number }
 }
 
 const opened = await createConsole({
@@ -17,7 +20,10 @@ const opened = await createConsole({
 if (!opened.ok) throw new Error(opened.error.message)
 opened.value.connect(socketChannel(new Socket({ fd: 3 }).on('error', () => undefined)))
 
+const heapMb = (isYoung: boolean): number =>
+  getHeapSpaceStatistics().filter(({ space_name }) => space_name.startsWith('new_') === isYoung).reduce((sum, space) => sum + space.physical_space_size, 0) / 1e6
+
 process.on('disconnect', () => void opened.value.stop().finally(() => process.exit())).on('message', () => {
   const { user, system } = process.cpuUsage()
-  process.send?.({ cpuMs: (user + system) / 1_000, residentMb: process.memoryUsage.rss() / 1e6 } satisfies Usage)
+  process.send?.({ cpuMs: (user + system) / 1_000, residentMb: process.memoryUsage.rss() / 1e6, heapMb: { youngMb: heapMb(true), oldMb: heapMb(false) } } satisfies Usage)
 })

@@ -8,6 +8,12 @@ export interface Plan {
   readonly clusters: readonly { readonly engine: keyof typeof STAND_INS; readonly ports: readonly number[] }[]
 }
 
+/** One member dies in each of so many clusters, from the first on. */
+export interface Deaths {
+  readonly deaths: number
+  readonly intervalMs: number
+}
+
 /** The last member of each cluster: what waits for the next question to it, and how it dies. */
 const doomed: { onAsked: (() => void) | null; readonly die: () => void }[] = []
 
@@ -32,16 +38,16 @@ async function serve({ recording, clusters }: Plan): Promise<void> {
 }
 
 /** Members die at times that are spread evenly between two questions to them. Drawn times would move the median by more than the budget allows. */
-const killOneOfEach = (intervalMs: number): Promise<number[]> => Promise.all(doomed.map((fate, at) => new Promise<number>((resolve) => {
+const kill = ({ deaths, intervalMs }: Deaths): Promise<number[]> => Promise.all(doomed.slice(0, deaths).map((fate, at) => new Promise<number>((resolve) => {
   fate.onAsked = () => {
     fate.onAsked = null
     setTimeout(() => {
       fate.die()
       resolve(Date.now())
-    }, ((at + 0.5) / doomed.length) * intervalMs)
+    }, ((at + 0.5) / deaths) * intervalMs)
   }
 })))
 
-process.on('disconnect', () => process.exit()).on('message', (order: Plan | number) => {
-  void (typeof order === 'number' ? killOneOfEach(order) : serve(order)).then((answer) => process.send?.(answer ?? null))
+process.on('disconnect', () => process.exit()).on('message', (order: Plan | Deaths) => {
+  void ('deaths' in order ? kill(order) : serve(order)).then((answer) => process.send?.(answer ?? null))
 })
