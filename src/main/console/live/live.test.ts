@@ -82,7 +82,7 @@ describe('live', () => {
     expect(settled.at(-1)).toMatchObject({ observations: [], derivation: { state: 'unknown' } })
   })
 
-  it('derives a cluster that is well and rarely asked less often, and one that is not at each beat', () => {
+  it('derives a cluster that is rarely asked not at each beat, and least often while it is well', () => {
     live.close()
     live = createLive({ nowMs: Date.now, delayMs: () => 0, thresholds: () => thresholdsFor(5_000), onSettled: (each) => settled.push(each) })
     live.expected('c', ['n1', 'n2', 'n3'].map((id) => ({ id, name: id, endpoint: id, voter: true })))
@@ -97,7 +97,7 @@ describe('live', () => {
     round('n1', 1n)
     expect(viewsIn(9)).toBe(1)
     viewsIn(51)
-    expect([settled.at(-1)?.derivation.state, viewsIn(9)]).toEqual(['unknown', 9])
+    expect([settled.at(-1)?.derivation.state, viewsIn(9)]).toEqual(['unknown', 3])
   })
 
   it('blames no member for its own delay: what it knew stays, marked as old', () => {

@@ -82,7 +82,8 @@ function isDue({ view, isAnswered }: Entry, nowMs: number): boolean {
   if (view === null) return true
   const { moment: { atMs, observations }, derivation: { state, issues }, thresholds: { staleAfterMs } } = view
   const isCalm = state === 'quorate' && issues.length === 0 && observations.every((each) => nowMs + 2 * RENEW_CALM_AFTER_MS - each.atMs < staleAfterMs)
-  return Math.abs(nowMs - atMs) >= (isCalm ? RENEW_CALM_AFTER_MS : isAnswered === true ? RENEW_AFTER_MS : 0)
+  const isRarelyAsked = staleAfterMs > 3 * RENEW_CALM_AFTER_MS
+  return Math.abs(nowMs - atMs) >= (isCalm ? RENEW_CALM_AFTER_MS : isAnswered === true || isRarelyAsked ? RENEW_AFTER_MS : 0)
 }
 
 function expectMembers(entry: Entry, zones: ReadonlyMap<string, string> | undefined, members = entry.members ?? []): void {
