@@ -21,7 +21,7 @@ function unfencedLeader({ before, after, earlier }: Pair): Draft[] {
   const { reign } = after
   if (typeof reign?.leaderId !== 'string' || reign.denied || !isUnknown(reign.fence) || !before.voices.some(({ group }) => group !== null)) return []
   const isKnown = [before.reign?.leaderId, earlier?.vitals.leaderId].includes(reign.leaderId)
-  return isKnown ? [] : [draft('leader-elected', 'info', sentence('event.leader-changed', { leader: nameOf(after, reign.leaderId) }), reign.leaderId)]
+  return isKnown ? [] : [draft('leader-elected', 'info', sentence(after.rule === 'primary' ? 'event.took-over' : 'event.leader-changed', { leader: nameOf(after, reign.leaderId) }), reign.leaderId)]
 }
 
 function draftsOfRow({ kind }: GroupRow, pair: Pair): Draft[] {

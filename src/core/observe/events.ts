@@ -81,7 +81,10 @@ function reignEvents({ before, after, earlier }: Pair): Draft[] {
   // A reign is new when nobody named it before. Where no member told its fence before, new cannot be told from newly heard.
   for (const [text, { leaderId, fence }] of namedReigns(after)) {
     if (known === null || named.has(text) || earlier?.reigns.has(text) === true || (isOrdered(fence) && (compareFences(fence, known) ?? -1) < 0)) continue
-    drafts.push(draft('leader-elected', 'info', sentence(!isOrdered(fence) ? 'event.took-over' : after.rule === 'byzantine' ? 'event.primary-named' : 'event.leader-elected', { leader: nameOf(after, leaderId), ...fenceParameters(fence) }), leaderId))
+    // A leader that answers for the first time, and that nobody has missed, was there before.
+    if (named.size === 0 && !before.byId.get(leaderId)?.observation && before.voices.every(({ group }) => group?.leaderId !== null)) continue
+    const key = after.rule === 'primary' ? 'event.new-primary' : after.rule === 'byzantine' ? 'event.primary-named' : 'event.leader-elected'
+    drafts.push(draft('leader-elected', 'info', sentence(isOrdered(fence) ? key : 'event.took-over', { leader: nameOf(after, leaderId), ...fenceParameters(fence) }), leaderId))
   }
   const lost = before.quorum && before.reign !== null && !after.quorum ? before.reign : null
   if (lost !== null && lost.leaderId !== null && stateOf(after, NOTHING_EARLIER) !== 'unknown') {

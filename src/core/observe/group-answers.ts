@@ -28,8 +28,10 @@ function tallyOf({ cohorts }: Census, kind: GroupKind) {
 type Tally = ReturnType<typeof tallyOf>
 
 function conditionsInWords({ among, going, noun }: Tally): Sentence[] {
+  const kindKey = noun.nounsKey.replace('nouns', 'noun')
   const told = (key: string, holds: (verdict: Verdict) => boolean): Sentence[] => {
     const { count, groups, canLose } = among(holds)
+    if (count === 1 && noun.total === 1) return [sentence(`groups.one.${key}`, { kindKey, group: groups, canLose })]
     return count === 0 ? [] : [sentence(`groups.${key}`, { ...noun, count, ...(key === 'stopped' ? { groups } : { canLose }) })]
   }
   const worse = [
@@ -38,7 +40,7 @@ function conditionsInWords({ among, going, noun }: Tally): Sentence[] {
   ]
   if (worse.length > 0) return worse
   const { canLose } = among(goesOn)
-  return canLose === 0 ? told('small', CONDITIONS.edge) : [going === 1 ? sentence('groups.only', { kindKey: noun.nounsKey.replace('nouns', 'noun'), group: among(goesOn).groups, canLose }) : sentence('groups.whole', { ...noun, canLose })]
+  return canLose === 0 ? told('small', CONDITIONS.edge) : [going === 1 ? sentence('groups.only', { kindKey, group: among(goesOn).groups, canLose }) : sentence('groups.whole', { ...noun, canLose })]
 }
 
 /** Watchers always say what they can lose. The meta group speaks if it lacks a member, or is all there is. */

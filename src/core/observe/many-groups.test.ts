@@ -119,7 +119,7 @@ describe('groups that take no writes', () => {
 
   test('a new primary is an event, and watchers alone do not say that writes go on', () => {
     const watchers = calm.observations.slice(2)
-    expect(events(calm, of(silent('r1', 'refused'), data('r2', 'r2'), ...watchers))).toContain('Group cache: r2 leads now.')
+    expect(events(calm, of(silent('r1', 'refused'), data('r2', 'r2'), ...watchers))).toContain('Group cache: r2 takes writes as primary.')
     expect(told(of(silent('r1', 'refused'), silent('r2', 'refused'), ...watchers))[0]).toBe('no-quorum')
   })
 

@@ -126,7 +126,12 @@ function cellsOf(survey: Survey, voice: Voice, reference: Reference): MatrixCell
     { column: 'committed', claim: claimOf(voice, positionText(committed)), verdict: positionVerdict(committed, reference) },
     { column: 'applied', claim: claimOf(voice, positionText(applied)), verdict: positionVerdict(applied, reference) },
   ]
-  return [...(voice.stale ? cells.map((cell) => ({ ...cell, verdict: 'none' as const })) : cells), age]
+  // Such a follower stays in the fence of its last entry until the leader writes. After that it is behind, and still does not differ.
+  const isInEarlier = group.followsUnnamed === true && order === 'behind'
+  const hasWritten = !isUnknown(reference.committed) && reference.committed.value > 0n
+  const judged = ({ column, verdict }: MatrixCell): MatrixCell['verdict'] =>
+    (voice.stale ? 'none' : !isInEarlier || column === 'members' || verdict === 'none' ? verdict : hasWritten ? 'behind' : 'none')
+  return [...cells.map((cell) => ({ ...cell, verdict: judged(cell) })), age]
 }
 
 /** Who says what. Rows: members; columns: what they say of the leader, the fence, the membership and their own log. */

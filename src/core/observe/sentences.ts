@@ -268,6 +268,7 @@ export const SENTENCES = {
   'advice.standby.detached': [],
 
   'event.leader-elected': FENCED,
+  'event.new-primary': FENCED,
   'event.primary-named': FENCED,
   'event.gave-up': ['leader'],
   'event.took-over': ['leader'],

@@ -34,6 +34,8 @@ class Timeline implements TimelineBuilder {
   private readonly marks: TimelineMark[] = []
   private reign: { leaderId: string; fence: Fence } | null = null
   private leading = false
+  /** Members that were heard while they did not lead. */
+  private readonly followers = new Set<string>()
 
   constructor(base: ClusterMoment, fromMs: number, staleAfterMs: number) {
     this.fromMs = fromMs
@@ -49,6 +51,7 @@ class Timeline implements TimelineBuilder {
     const fence = group?.fence ?? unknown('unreachable')
     const open = this.open.get(nodeId)
     if (open !== undefined && atMs < open.heardMs) return
+    if (group !== null && !isUnknown(group.role) && !leads(group)) this.followers.add(nodeId)
     const broken = open !== undefined && atMs - open.heardMs > this.staleAfterMs
     const same = open !== undefined && !broken && open.reachability === reachability && sameRole(open.role, role) && sameFence(open.fence, fence)
     if (same) {
@@ -105,9 +108,10 @@ class Timeline implements TimelineBuilder {
   }
 
   private begin(leaderId: string, fence: Fence, atMs: number): void {
+    // A reign that is under way when the record begins did not begin then.
+    if (this.reign !== null || this.followers.has(leaderId)) this.marks.push({ atMs, kind: 'leader-elected', nodeId: leaderId, fence })
     this.reign = { leaderId, fence }
     this.leading = true
-    this.marks.push({ atMs, kind: 'leader-elected', nodeId: leaderId, fence })
   }
 }
 

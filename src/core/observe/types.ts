@@ -257,6 +257,8 @@ export interface GroupDerivation {
   readonly lag: readonly FollowerLag[]
   readonly configuration?: ConfigurationDerivation
   readonly store?: StoreDerivation
+  /** Only of the rules by which nobody is elected, and that have neither a configuration nor a store. */
+  readonly rule?: 'primary' | 'last-view'
 }
 
 /** One group of several, as lists show it. */

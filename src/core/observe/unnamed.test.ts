@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { unknown, type GroupObservation, type NodeObservation, type PeerObservation } from '../observation'
 import { answered, leader, momentOf, NOW, peer, silent, type Told } from './cluster.fixture'
-import { derive } from './index'
+import { derive, eventsBetween, say, timelineOf } from './index'
 
 const NONE = unknown('not-reported')
 function saying(id: string, told: Told, more: Partial<GroupObservation>): NodeObservation {
@@ -37,4 +37,21 @@ test('a standby follows the member that lists it, and its lag is the difference 
 
 test('a voter that tells no term counts for the leader that it names', () => {
   expect(seen(leader('n1', { term: 8 }), saying('n2', {}, { leaderId: 'n1', fence: NONE }), silent('n3'))).toMatchObject({ state: 'at-risk', fence: { value: { value: 8n } } })
+})
+
+test('a follower in the epoch of its last entry differs in nothing, and is behind only when the leader has written', () => {
+  const verdicts = (committed: number) => seen(follower('n1', 7), leader('n2', { term: 8, committed }), follower('n3', 8)).matrix.rows[0]?.cells.map(({ verdict }) => verdict)
+  expect(verdicts(0)?.filter((verdict) => verdict === 'behind' || verdict === 'differs')).toEqual([])
+  expect(verdicts(5)).toContain('behind')
+})
+
+test('a leader that is merely heard for the first time was not elected then', () => {
+  const [first, then] = [follower('n1', 8), leader('n2', { term: 8 })]
+  expect(timelineOf(momentOf([]), [first, then], NOW - 1, NOW + 1).marks).toEqual([])
+  expect(eventsBetween(momentOf([first]), momentOf([first, then])).map(({ kind }) => kind)).not.toContain('leader-elected')
+})
+
+test('a standby that is promoted is not said to be elected', () => {
+  const events = eventsBetween(momentOf([standby('n2')]), momentOf([leader('n2', { rule: 'primary', role: 'primary', term: 8 })]))
+  expect(events.map(({ sentence }) => say(sentence))).toContain('n2 is the primary now, in term 8.')
 })

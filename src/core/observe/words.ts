@@ -265,6 +265,7 @@ export const ENGLISH = {
   'advice.standby.detached': 'Read its log, and check which primary it is set to follow.',
 
   'event.leader-elected': '{leader} was elected leader in {fenceKey} {fence}.',
+  'event.new-primary': '{leader} is the primary now, in {fenceKey} {fence}.',
   'event.primary-named': '{leader} is primary in {fenceKey} {fence}.',
   'event.gave-up': '{leader} no longer takes writes.',
   'event.took-over': '{leader} takes writes as primary.',

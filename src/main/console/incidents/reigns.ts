@@ -67,7 +67,8 @@ export class Reigns {
     if (now !== null) vacancy.filled ??= { by: now, atMs }
     const { from, sinceMs, filled } = vacancy
     const common = { key: `vacancy:${sinceMs}`, family: 'effect', sinceMs, isPresent: true } as const
-    if (from === null) return { ...common, cause: 'no-leader', nodeIds: [], isSure: false, sentence: words('incident.found-leaderless'), likelyCause: 'cause.election-not-won', advice: 'advice.check-links' }
+    const why = scene.derivation.rule === 'primary' ? { likelyCause: 'cause.primary-gone', advice: 'advice.promote' } : { likelyCause: 'cause.election-not-won', advice: 'advice.check-links' }
+    if (from === null) return { ...common, cause: 'no-leader', nodeIds: [], isSure: false, sentence: words('incident.found-leaderless'), ...why }
     vacancy.isPlanned ||= isPlanned || (filled !== null && filled.by.leaderId !== from.leaderId && filled.by.leaderId === scene.lab?.options.prefer?.[0])
     if (from.leaderId === null || (isAppointed(from) && (filled === null || isSame(from, filled.by)))) {
       return { ...common, cause: 'quorum-lost', nodeIds: [], isSure: false, sentence: words('incident.outage'), likelyCause: 'cause.several-down', advice: 'advice.restore-members' }
