@@ -9,6 +9,7 @@ import { isUnknown, type Fence, type Measured, type Route } from '../../../../co
 import { fenceNumber, fenceText } from '../fence/fence'
 import { sentencePath } from '../sentence/useSentence'
 import { epochText, kindOf, nextChange, spanAt, type Lane, type LaneSpan, type TimeRange } from './lanes'
+import { namesWidthPx } from '../format/names'
 
 const props = defineProps<{
   lanes: readonly Lane[]
@@ -31,7 +32,7 @@ const root = useTemplateRef<HTMLElement>('root')
 const room = useRoom(root)
 const NARROW_PX = 560
 /** The room for names before the lanes. */
-const names = computed(() => (room.value.width < NARROW_PX ? 52 : 96))
+const names = computed(() => (room.value.width < NARROW_PX ? 52 : Math.max(96, namesWidthPx(props.lanes.map(({ name }) => name)) + 12)))
 const id = useId()
 const cursorMs = ref<number | null>(null)
 const laneAt = ref(0)

@@ -3,7 +3,8 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown, positionLabel, type Measured, type Position } from '../../../../core/observation'
-import type { PositionBar, PositionScale } from './positions'
+import { namesWidthPx } from '../format/names'
+import { reachOf, type PositionBar, type PositionScale } from './positions'
 
 const props = defineProps<{ scale: PositionScale }>()
 const { t, locale } = useI18n()
@@ -26,7 +27,7 @@ function missingText(bar: PositionBar): string {
 </script>
 
 <template>
-  <div class="positions">
+  <div class="positions" :style="{ '--names': `${Math.max(96, namesWidthPx(scale.bars.map(({ name }) => name)) + 12)}px` }">
     <ul class="legend" aria-hidden="true">
       <li><i class="applied" />{{ t('consensus.positions.applied') }}</li>
       <li><i class="committed" />{{ t('consensus.positions.committed') }}</li>
@@ -43,11 +44,11 @@ function missingText(bar: PositionBar): string {
           <span class="committed" :style="{ left: percent(bar.applied ?? bar.first), width: percent(Math.max(0, (bar.committed ?? 0) - (bar.applied ?? bar.first ?? 0))) }" />
           <span class="uncommitted" :style="{ left: percent(bar.committed ?? bar.applied ?? bar.first), width: percent(Math.max(0, bar.last - (bar.committed ?? bar.applied ?? bar.first ?? 0))) }" />
           <span v-if="bar.persisted !== null" class="durable" :style="{ left: percent(bar.persisted) }" />
-          <span v-if="bar.last < 1" class="absent" :style="{ left: percent(bar.last), width: percent(1 - bar.last) }" />
+          <span v-if="bar.missing !== 0n" class="absent" :style="{ left: percent(bar.last), width: percent(1 - bar.last) }" />
         </template>
         <span v-else class="unheard" />
       </span>
-      <span class="figures"><b>{{ said(bar.positions.last) }}</b><small>{{ missingText(bar) }}</small></span>
+      <span class="figures"><b>{{ said(reachOf(bar.positions)) }}</b><small>{{ missingText(bar) }}</small></span>
     </div>
     <p class="scale" aria-hidden="true"><span>{{ place(scale.from) }}</span><span>{{ t(`consensus.positions.${scale.unit}`) }}</span><span>{{ place(scale.to) }}</span></p>
   </div>
@@ -55,11 +56,11 @@ function missingText(bar: PositionBar): string {
 
 <style scoped>
 .positions { font-variant-numeric: tabular-nums; }
-.legend { display: flex; flex-wrap: wrap; gap: 2px var(--space-4); padding: 0 0 var(--space-2) 96px; font-size: var(--text-s); color: var(--text-2); }
+.legend { display: flex; flex-wrap: wrap; gap: 2px var(--space-4); padding: 0 0 var(--space-2) var(--names); font-size: var(--text-s); color: var(--text-2); }
 .legend i { display: inline-block; width: 16px; height: 9px; margin-right: 5px; }
 .legend i.durable { width: 3px; height: 12px; vertical-align: -2px; }
-.row { display: grid; grid-template-columns: 96px minmax(80px, 1fr) 150px; align-items: center; min-height: 32px; }
-.name { font-weight: var(--weight-medium); }
+.row { display: grid; grid-template-columns: var(--names) minmax(80px, 1fr) 150px; align-items: center; min-height: 32px; }
+.name { overflow: hidden; padding-right: var(--space-2); font-weight: var(--weight-medium); text-overflow: ellipsis; white-space: nowrap; }
 .track { position: relative; height: 16px; background: var(--surface-0); border-radius: var(--radius-s); }
 .track span { position: absolute; top: 0; bottom: 0; }
 .applied { background: var(--accent); }
@@ -72,7 +73,7 @@ function missingText(bar: PositionBar): string {
 .track .unheard { inset: 7px 0 auto; height: 2px; background: repeating-linear-gradient(90deg, var(--state-unknown) 0 2px, transparent 2px 8px); }
 .figures { display: flex; flex-direction: column; padding-left: var(--space-3); text-align: right; line-height: 1.2; }
 .figures b { font-weight: var(--weight-medium); }
-.scale { display: flex; justify-content: space-between; padding: 2px 150px 0 96px; font-size: var(--text-s); color: var(--text-3); }
+.scale { display: flex; justify-content: space-between; padding: 2px 150px 0 var(--names); font-size: var(--text-s); color: var(--text-3); }
 @media (max-width: 640px) {
   .row { grid-template-columns: 56px 1fr 110px; }
   .scale { padding: 2px 110px 0 56px; }

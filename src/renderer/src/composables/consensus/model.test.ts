@@ -61,6 +61,10 @@ describe('log positions', () => {
     expect(scale?.to).toBe(9n)
     expect(scale?.bars[2]).toMatchObject({ last: null, missing: null, foreignLineage: true })
   })
+  it('draws a log whose end is not told as far as it is committed', () => {
+    const scale = positionScale([log('n1', 1n, 8n, 8n, 8n), log('n2', 1n, 5n, 6n, 9n)].map((one) => ({ ...one, last: unknown('not-reported'), persisted: unknown('not-reported') })), 'whole')
+    expect(scale?.bars.map(({ missing }) => missing)).toEqual([0n, 2n])
+  })
   it('says nothing where nobody says anything', () => {
     const none = unknown('unreachable')
     expect(positionScale([{ nodeId: 'n1', name: 'n1', firstAvailable: none, applied: none, committed: none, persisted: none, last: none }], 'tail')).toBeNull()

@@ -32,6 +32,9 @@ const SHARE_PARTS = 100_000n
 
 const known = (value: Measured<Position>): Position | null => (isUnknown(value) ? null : value)
 
+/** How far a log is known to reach. */
+export const reachOf = ({ last, committed, applied }: LogPositions): Measured<Position> => known(last) ?? known(committed) ?? known(applied) ?? last
+
 export function positionScale(positions: readonly LogPositions[], scope: Scope): PositionScale | null {
   const base = majorityLineage(positions)
   if (!base) return null
@@ -57,7 +60,7 @@ export function positionScale(positions: readonly LogPositions[], scope: Scope):
   return {
     unit: base.unit, lineage: base.lineage, ...(base.notation && { notation: base.notation }), from, to,
     bars: positions.map((one) => {
-      const last = mine(one.last)
+      const last = mine(reachOf(one))
       return {
         nodeId: one.nodeId, name: one.name, first: share(beforeFirst(mine(one.firstAvailable))), applied: share(mine(one.applied)), committed: share(mine(one.committed)),
         persisted: share(mine(one.persisted)), last: share(last), missing: last === null ? null : to - last, positions: one,
@@ -70,7 +73,7 @@ export function positionScale(positions: readonly LogPositions[], scope: Scope):
 function majorityLineage(positions: readonly LogPositions[]): Position | null {
   const counts = new Map<string, Position & { members: number }>()
   for (const one of positions) {
-    const position = known(one.last) ?? known(one.committed) ?? known(one.applied)
+    const position = known(reachOf(one))
     if (!position) continue
     const key = `${position.unit}\n${position.lineage}`
     const entry = counts.get(key) ?? { ...position, members: 0 }

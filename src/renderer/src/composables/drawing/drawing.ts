@@ -1,6 +1,6 @@
 /** From a derivation to what `ui/drawing` shows, which knows nothing of clusters: glyphs, words and weights. Pure. */
 import { fenceNumber, fenceText } from '../fence/fence'
-import { isUnknown, type Measured, type NodeObservation } from '../../../../core/observation'
+import { isUnknown, type GroupObservation, type Measured, type NodeObservation } from '../../../../core/observation'
 import type { ClusterDerivation, Place, TopologyLink, TopologyNode } from '../../../../core/observe/types'
 import type { FaultInForce, NodeProcessState } from '../../../../contract/sandbox'
 import type { DrawingLink, DrawingNode, Glyph } from '../../ui/drawing/glyphs'
@@ -10,8 +10,15 @@ export type Say = (key: string, parameters?: Readonly<Record<string, string | nu
 
 /** Whom each member says it follows, where links are not measured at all; nothing is said of the leader itself. */
 export function followsOf(observations: readonly NodeObservation[]): readonly { readonly from: string; readonly to: string }[] {
+  /** One that does not name its source follows the only member that lists it, or that leads its group. */
+  const sourceOf = (nodeId: string, own: GroupObservation): string | null => {
+    if (!isUnknown(own.leaderId)) return own.leaderId
+    const feeds = ({ groupId, role, peers }: GroupObservation): boolean => groupId === own.groupId && (own.rule === 'primary' ? peers.some(({ id }) => id === nodeId) : role === 'leader')
+    const [source, rival] = own.rule === 'primary' || own.followsUnnamed ? observations.filter(({ groups }) => groups.some(feeds)) : []
+    return rival === undefined ? (source?.nodeId ?? null) : null
+  }
   return observations.flatMap((observation) => {
-    const leaders = new Set(observation.reachability === 'ok' ? observation.groups.map(({ leaderId, purpose }) => (purpose === undefined ? leaderId : null)) : [])
+    const leaders = new Set(observation.reachability === 'ok' ? observation.groups.map((group) => (group.purpose === undefined ? sourceOf(observation.nodeId, group) : null)) : [])
     return [...leaders].flatMap((leaderId) => (typeof leaderId === 'string' && leaderId !== observation.nodeId ? [{ from: observation.nodeId, to: leaderId }] : []))
   })
 }

@@ -11,7 +11,7 @@ import { Badge, Button, CopyButton, TextInput } from '../../ui'
 import { useConsole, useFormat, useSentence, useTime, useToasts } from '../index'
 import IncidentMark from './IncidentMark.vue'
 import IncidentParts from './IncidentParts.vue'
-import { partsLeftOut, standingOf, visibleAtMs } from './model'
+import { isNewPrimary, partsLeftOut, standingOf, visibleAtMs } from './model'
 import { useIncidentWords } from './useIncidentWords'
 
 /** `alerts` are those of the cluster at the moment shown. The `leading` card has the main button, and begins unfolded. */
@@ -37,7 +37,8 @@ const damaged = computed(() => own.value.flatMap(({ code, nodeId }) => (code ===
 const wantsUnfolded = ref<boolean | null>(null)
 const isUnfolded = computed(() => wantsUnfolded.value ?? (props.leading && !props.brief))
 const steps = computed(() => props.incident.parts.filter(({ kind }) => kind !== 'link' && kind !== 'alert').slice(0, STEPS_MAX))
-const counted = computed(() => (['alert', 'election', 'link'] as const).filter((kind) => props.incident.counts[kind] > 0).map((kind) => t(`incidents.counts.${kind}`, props.incident.counts[kind])))
+const hasPrimary = computed(() => props.incident.parts.some(({ sentence }) => isNewPrimary(sentence)))
+const counted = computed(() => (['alert', 'election', 'link'] as const).filter((kind) => props.incident.counts[kind] > 0).map((kind) => t(`incidents.counts.${kind === 'election' && hasPrimary.value ? 'primary' : kind}`, props.incident.counts[kind])))
 function noteOf({ alertId, atMs }: IncidentPart): string {
   if (alertId === undefined || atMs > (time.viewMs ?? Infinity)) return ''
   const alert = props.alerts.find(({ id }) => id === alertId)

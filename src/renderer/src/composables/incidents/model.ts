@@ -1,6 +1,6 @@
 /** Incidents at a moment of the time bar. A `viewMs` is null while live. Pure. */
 import { membersOf, type AlertState } from '../../../../contract/health'
-import type { Incident } from '../../../../contract/incidents'
+import type { Incident, IncidentPart } from '../../../../contract/incidents'
 
 const LIMITS = {
   /** What shows later than this after the start is no longer the disturbance itself. */
@@ -51,3 +51,6 @@ export function placeOn(axis: { readonly fromMs: number; readonly toMs: number }
   const percent = (spanMs: number): string => `${((100 * spanMs) / (axis.toMs - axis.fromMs)).toFixed(3)}%`
   return startMs > endMs ? null : { left: percent(startMs - axis.fromMs), width: percent(endMs - startMs) }
 }
+
+/** Whether an event, of one group or of several, tells of a primary that nobody elected. */
+export const isNewPrimary = ({ key, parameters }: IncidentPart['sentence']): boolean => ['event.new-primary', 'event.took-over'].includes(String(parameters['groupKey'] ?? key))

@@ -10,9 +10,17 @@ function shown({ metric }: Row, value: number, atMs: number): number {
   return metric === 'snapshot-taken-at' ? Math.max(0, atMs - value) : value
 }
 
+const figureOf = (metric: Row['metric'], said: NodeObservation): Measured<number | bigint> => (metric === 'rtt-ms' ? said.rttMs : metric === 'storage-bytes' ? said.storage.usedBytes : vitalOf(said, metric))
+
+/** Whether all members that answer leave this figure out; null if none answers. */
+export function isUnreported(metric: Row['metric'], observations: readonly NodeObservation[]): boolean | null {
+  const figures = observations.filter(({ reachability }) => reachability === 'ok').map((said) => figureOf(metric, said))
+  return figures.length === 0 ? null : figures.every((figure) => isUnknown(figure) && figure.unknown === 'not-reported')
+}
+
 export function valueOf(row: Row, said: NodeObservation | undefined): Measured<number> {
   if (said === undefined) return unknown('unreachable')
-  const value = row.metric === 'rtt-ms' ? said.rttMs : row.metric === 'storage-bytes' ? said.storage.usedBytes : vitalOf(said, row.metric)
+  const value = figureOf(row.metric, said)
   return isUnknown(value) ? value : shown(row, Number(value), said.atMs)
 }
 

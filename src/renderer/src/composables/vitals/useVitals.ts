@@ -10,7 +10,7 @@ import { useFormat } from '../format/format'
 import { useClusterMoment, useDerivation } from '../moments/moments'
 import { useSteady, useSteadyIn } from '../moments/useSteady'
 import { TIME_LIMITS, useTime } from '../time/time'
-import { pointsOf, valueOf, wholeLine } from './model'
+import { isUnreported, pointsOf, valueOf, wholeLine } from './model'
 import { CERTIFICATE, UNITS, type Row } from './rows'
 
 /** Points of one line and of all lines together; an answer must fit the wire. */
@@ -46,6 +46,14 @@ function useCast(clusterId: string) {
   return useSteady(() => members.value.map(({ id, name, stale, reachability }) => ({
     id, name, stale, reachability, leads: leaderId.value === id, issues: issues.value.filter(({ nodeId }) => nodeId === id).map(({ code }): string => code),
   })))
+}
+
+/** Those of the rows that some member reports. While no member answers, they stay as they were. */
+export function useReported(clusterId: string, rows: () => readonly Row[]) {
+  const { moment } = useClusterMoment(clusterId)
+  const leftOut = computed<string>((before = '') =>
+    rows().filter(({ id, metric }) => isUnreported(metric, moment.value?.observations ?? []) ?? before.split(' ').includes(id)).map(({ id }) => id).join(' '))
+  return computed(() => rows().filter(({ id }) => !leftOut.value.split(' ').includes(id)))
 }
 
 /** Of more than `linesMax` members only some have lines: the leader and those with issues first. */

@@ -31,12 +31,15 @@ const nameOf = (id: string): string => members.value.find((member) => member.id 
 const listOf = (ids: readonly string[]): string => new Intl.ListFormat(locale.value).format(ids.map(nameOf))
 const lanes = computed(() => (recorded.timeline.value ? lanesOf(recorded.timeline.value, members.value, range.value) : []))
 const route = computed(() => derivation.value?.configuration?.route)
-const roleWords = computed(() => (route.value ? `route.${route.value}.roles` : 'consensus.kinds'))
+const hasPrimary = computed(() => derivation.value?.rule === 'primary')
+const roleWords = computed(() => (route.value ? `route.${route.value}.roles` : hasPrimary.value ? 'standbys.roles' : 'consensus.kinds'))
 const changes = computed(() => (route.value ? takeoversIn : electionsIn)(lanes.value))
 
 const store = computed(() => derivation.value?.store)
 const deciders = computed(() => derivation.value?.configuration?.group)
-const timelineNote = computed(() => (store.value ? t('leaderless.none') : t(route.value ? `route.${route.value}.changes` : 'consensus.timeline.elections', { count: changes.value }, changes.value)))
+const isLeaderless = computed(() => store.value !== undefined || derivation.value?.rule === 'last-view')
+const changeWords = computed(() => (route.value || hasPrimary.value ? `route.${route.value ?? 'star'}.changes` : 'consensus.timeline.elections'))
+const timelineNote = computed(() => (isLeaderless.value ? t('leaderless.none') : t(changeWords.value, { count: changes.value }, changes.value)))
 
 const scope = ref<Scope>('tail')
 const scale = computed(() => positionScale(derivation.value?.positions ?? [], scope.value))
@@ -51,8 +54,8 @@ const stateText = computed(() => (derivation.value ? say(derivation.value.senten
     <Panel :heading="t(store ? 'leaderless.timeline' : route ? 'route.timeline' : 'consensus.timeline.heading')" :note="timelineNote">
       <template #tools>
         <ul class="key" aria-hidden="true">
-          <li v-if="!store"><i class="lead" />{{ t(`${roleWords}.leading`) }}</li><li v-if="!store"><i class="follow" />{{ t(`${roleWords}.following`) }}</li>
-          <li v-if="!store && !deciders"><i class="stand" />{{ t('consensus.kinds.candidate') }}</li><li><i class="gone" />{{ t('consensus.kinds.unreachable') }}</li>
+          <li v-if="!isLeaderless"><i class="lead" />{{ t(`${roleWords}.leading`) }}</li><li v-if="!isLeaderless"><i class="follow" />{{ t(`${roleWords}.following`) }}</li>
+          <li v-if="!isLeaderless && !hasPrimary && !deciders"><i class="stand" />{{ t('consensus.kinds.candidate') }}</li><li><i class="gone" />{{ t('consensus.kinds.unreachable') }}</li>
         </ul>
         <Segmented v-model="spanMs" :label="t('page.range')" :options="SPANS_MS.map((span) => ({ value: span, text: t(`page.spans.${span / 60_000}`) }))" />
       </template>

@@ -5,6 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { CircleAlert, Dot, OctagonAlert } from 'lucide-vue-next'
 import type { RecordedEvent } from '../../../../contract/history'
 import { useFormat, useSentence } from '../../composables'
+import { isNewPrimary } from '../../composables/incidents/model'
 import { dateFormat } from '../../ui/intl'
 
 const props = defineProps<{ event: RecordedEvent; name: string | null; day: boolean; current: boolean }>()
@@ -21,7 +22,7 @@ const what = computed(() => {
   const said = say(props.event.sentence)
   return i18n.te(`events.alerts.${props.event.kind}`) ? t(`events.alerts.${props.event.kind}`, { what: said }) : said
 })
-const kindText = computed(() => (i18n.te(`events.kinds.${props.event.kind}`) ? t(`events.kinds.${props.event.kind}`) : props.event.kind))
+const kindText = computed(() => (isNewPrimary(props.event.sentence) ? t('standbys.newPrimary') : i18n.te(`events.kinds.${props.event.kind}`) ? t(`events.kinds.${props.event.kind}`) : props.event.kind))
 const severity = computed(() => props.event.severity)
 const words = computed(() => ({ goTo: t('events.goTo'), severity: t(`alerts.severity.${severity.value}`) }))
 </script>

@@ -6,6 +6,7 @@ import { useVirtualizer } from '@tanstack/vue-virtual'
 import { knownOr, type GroupKind } from '../../../../core/observation'
 import type { GroupBrief } from '../../../../core/observe'
 import { useFailure, useFormat, useSentence } from '../../composables'
+import { namesWidthPx, shortNames } from '../../composables/format/names'
 import NeedMark from '../../composables/ranking/NeedMark.vue'
 import { FailureNotice } from '../../ui'
 import MemberMark from './MemberMark.vue'
@@ -33,7 +34,9 @@ watch(matching, (rows) => {
 watch(() => props.filter, () => goTo(0))
 const lines = computed(() => items.value.map(({ index, start }) => ({ index, start, row: rowAt(index) })))
 const columns = computed(() => (props.members.length > COLUMNS_MAX ? null : props.members))
-const template = computed(() => `minmax(140px, 2fr) ${columns.value ? `repeat(${columns.value.length}, minmax(48px, 0.45fr))` : 'minmax(200px, 3fr)'} 72px 96px minmax(160px, 3fr)`)
+const heads = computed(() => shortNames(columns.value?.map(({ name }) => name) ?? []))
+const columnPx = computed(() => Math.max(48, namesWidthPx(heads.value)))
+const template = computed(() => `minmax(140px, 2fr) ${columns.value ? `repeat(${columns.value.length}, minmax(${columnPx.value}px, 0.45fr))` : 'minmax(200px, 3fr)'} 72px 96px minmax(160px, 3fr)`)
 
 function behind({ lag }: GroupBrief): string {
   const most = (unit: 'entries' | 'bytes'): bigint => lag.reduce((sofar, each) => (knownOr(each[unit], -1n) > sofar ? knownOr(each[unit], -1n) : sofar), -1n)
@@ -68,10 +71,10 @@ defineExpose({ focus: () => scroller.value?.focus() })
       :aria-activedescendant="items.some(({ index }) => index === active) ? `${id}-${active}` : undefined"
       @keydown="onKey" @pointerenter="hasPointer = true" @pointerleave="hasPointer = false" @focus="hasFocus = true" @blur="hasFocus = false"
     >
-      <div class="rows" role="rowgroup" :style="{ height: `${virtual.getTotalSize()}px`, '--columns': template, minWidth: `${520 + 48 * (columns?.length ?? 4)}px` }">
+      <div class="rows" role="rowgroup" :style="{ height: `${virtual.getTotalSize()}px`, '--columns': template, minWidth: `${520 + columnPx * (columns?.length ?? 4)}px` }">
         <div class="row head" role="row" aria-rowindex="1">
           <span role="columnheader">{{ say({ key: `group.noun.${kind}`, parameters: {} }) }}</span>
-          <span v-for="member of columns" :key="member.id" class="middle" role="columnheader" :title="member.name">{{ member.name }}</span>
+          <span v-for="(member, at) of columns" :key="member.id" class="middle" role="columnheader" :title="member.name" :aria-label="member.name">{{ heads[at] }}</span>
           <span v-if="!columns" role="columnheader">{{ t('groups.columns.members') }}</span>
           <span class="end" role="columnheader">{{ t('groups.columns.canLose') }}</span><span class="end" role="columnheader">{{ t('groups.columns.behind') }}</span>
           <span role="columnheader">{{ t('groups.columns.wrong') }}</span>

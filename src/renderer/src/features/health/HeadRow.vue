@@ -9,7 +9,7 @@ import { shareOf, type TimeRange } from '../../composables/charts/range'
 import { glyphOf } from '../../composables/drawing/drawing'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 
-const props = defineProps<{ columns: readonly TopologyNode[]; events: readonly RecordedEvent[]; range: TimeRange; isLeaderless: boolean }>()
+const props = defineProps<{ columns: readonly TopologyNode[]; heads: readonly string[]; events: readonly RecordedEvent[]; range: TimeRange; isLeaderless: boolean; hasPrimary: boolean }>()
 const kept = defineModel<string | null>('kept', { required: true })
 const emit = defineEmits<{ point: [nodeId: string | null] }>()
 const { t } = useI18n()
@@ -20,7 +20,7 @@ const reigns = computed(() => props.events.filter(({ kind }) => kind === 'leader
   const [from, to] = [Math.max(0, shareOf(props.range, atMs)), Math.min(1, shareOf(props.range, all[index + 1]?.atMs ?? Infinity))]
   const { leader = '', fenceKey, fence = '' } = sentence.parameters
   return from >= to ? [] : [{
-    id, text: `${leader} · ${tell({ key: String(fenceKey), parameters: {} })} ${fence}`, title: `${format.value.when(atMs)} ${tell(sentence)}`,
+    id, text: fenceKey === undefined ? leader : `${leader} · ${tell({ key: String(fenceKey), parameters: {} })} ${fence}`, title: `${format.value.when(atMs)} ${tell(sentence)}`,
     style: { left: `${from * 100}%`, width: `${(to - from) * 100}%`, borderLeftWidth: from > 0 ? '2px' : 0 },
   }]
 }))
@@ -28,17 +28,17 @@ const reigns = computed(() => props.events.filter(({ kind }) => kind === 'leader
 
 <template>
   <div class="head" role="row">
-    <div class="name" role="columnheader">{{ t(isLeaderless ? 'leaderless.events' : 'health.elected') }}</div>
+    <div class="name" role="columnheader">{{ t(isLeaderless ? 'leaderless.events' : hasPrimary ? 'health.primary' : 'health.elected') }}</div>
     <div class="band" role="cell">
       <span v-for="{ id, text, title, style } of reigns" :key="id" :title="title" :style="style">{{ text }}</span>
-      <p v-if="reigns.length === 0" class="faint">{{ t(isLeaderless ? 'leaderless.none' : 'health.noElection') }}</p>
+      <p v-if="reigns.length === 0" class="faint">{{ t(isLeaderless ? 'leaderless.none' : hasPrimary ? 'health.noNewPrimary' : 'health.noElection') }}</p>
     </div>
-    <div v-for="node of columns" :key="node.id" role="columnheader">
+    <div v-for="(node, at) of columns" :key="node.id" role="columnheader">
       <button
-        type="button" :aria-pressed="kept === node.id" :title="t('health.lift', { name: node.name })" @click="kept = kept === node.id ? null : node.id"
+        type="button" :aria-label="node.name" :aria-pressed="kept === node.id" :title="t('health.lift', { name: node.name })" @click="kept = kept === node.id ? null : node.id"
         @pointerenter="emit('point', node.id)" @pointerleave="emit('point', null)" @focus="emit('point', node.id)" @blur="emit('point', null)"
       >
-        <svg width="14" height="14" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="glyphOf(node, new Map())" :stale="node.stale" /></svg>{{ node.name }}
+        <svg width="14" height="14" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="glyphOf(node, new Map())" :stale="node.stale" /></svg>{{ heads[at] }}
       </button>
     </div>
   </div>

@@ -6,19 +6,23 @@ import { useRoute } from 'vue-router'
 import { useClusterMoment, useDerivation, useFailure, useFormat, useTime } from '../../composables'
 import type { ChartMark, ChartSeries } from '../../composables/charts/points'
 import { useMarks } from '../../composables/charts/useMarks'
+import { namesWidthPx, shortNames } from '../../composables/format/names'
 import SpanChoice from '../../composables/spans/SpanChoice.vue'
 import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
 import { COMING_ROWS, recentRows, type Percentile } from '../../composables/vitals/rows'
 import { useForecast } from '../../composables/vitals/useForecast'
+import { useReported, useVitalWords } from '../../composables/vitals/useVitals'
 import { Button, EmptyState, FailureNotice, LoadingState, Segmented } from '../../ui'
 import HeadRow from './HeadRow.vue'
 import RowGroup from './RowGroup.vue'
 
 /** `aheadTimes`: how many times further the second axis reaches ahead than back, with a trend to draw and without. */
 const LIMITS = { chartsMax: 6, columnsMax: 7, aheadTimes: { trend: 2, none: 0.1 } } as const
+/** The most telling last. */
+const OPEN_AT_FIRST = ['clock', 'files', 'answer', 'memory', 'pending', 'database', 'requests', 'commit', 'flush']
 
 const props = defineProps<{ clusterId: string }>()
-const { t } = useI18n()
+const { t, locale } = useI18n()
 const tellFailure = useFailure()
 const format = useFormat()
 const time = useTime()
@@ -28,13 +32,22 @@ const derivation = useDerivation(() => props.clusterId)
 const percentile = ref<Percentile>('p99')
 const scope = ref<'members' | 'whole'>('members')
 const spanMs = ref<number>(SPANS_MIN[1] * 60_000)
-const isLeaderless = computed(() => derivation.value?.store !== undefined)
-const rows = computed(() => recentRows(percentile.value).filter(({ issue }) => !isLeaderless.value || issue !== 'leader-changes'))
+const isLeaderless = computed(() => derivation.value?.store !== undefined || derivation.value?.rule === 'last-view')
+const hasPrimary = computed(() => derivation.value?.rule === 'primary')
+const recent = computed(() => recentRows(percentile.value).filter(({ issue }) => !isLeaderless.value || issue !== 'leader-changes'))
+const [rows, coming] = [useReported(props.clusterId, () => recent.value), useReported(props.clusterId, () => COMING_ROWS)]
+const reported = computed(() => [...rows.value, ...coming.value])
+const { titleOf } = useVitalWords(props.clusterId)
+const unreported = computed(() => new Intl.ListFormat(locale.value, { style: 'narrow' }).format([...recent.value, ...COMING_ROWS].filter((row) => !reported.value.includes(row)).map(titleOf)))
 const range = useTimeRange(spanMs, props.clusterId)
 const { events, marks } = useMarks(props.clusterId, range)
 
+const opened = ref<string[] | null>(null)
 /** The first is folded when one too many is opened. */
-const open = ref(['memory', 'pending', 'database', 'requests', 'commit', 'flush'])
+const open = computed({
+  get: () => (opened.value ?? OPEN_AT_FIRST).filter((id) => reported.value.some((row) => row.id === id)).slice(-LIMITS.chartsMax),
+  set: (ids) => { opened.value = ids },
+})
 function toggle(id: string): void {
   open.value = open.value.includes(id) ? open.value.filter((each) => each !== id) : [...open.value, id].slice(-LIMITS.chartsMax)
 }
@@ -51,6 +64,7 @@ const members = computed(() => derivation.value?.topology.nodes ?? [])
 const turns = ref(0)
 const firstColumn = computed(() => (turns.value % Math.ceil(members.value.length / LIMITS.columnsMax)) * LIMITS.columnsMax)
 const columns = computed(() => members.value.slice(firstColumn.value, firstColumn.value + LIMITS.columnsMax))
+const heads = computed(() => shortNames(columns.value.map(({ name }) => name)))
 const kept = ref<string | null>(null)
 const pointed = ref<string | null>(null)
 const shared = computed(() => ({ clusterId: props.clusterId, columns: columns.value, open: open.value, asked, lifted: pointed.value ?? kept.value, isWhole: scope.value === 'whole' }))
@@ -74,25 +88,26 @@ const outlook = computed(() => {
 <template>
   <div class="page">
     <div class="bar" role="toolbar" :aria-label="t('health.toolbar')">
-      <Segmented v-model="percentile" :label="t('health.percentile')" :options="(['p50', 'p99'] as const).map((value) => ({ value, text: value }))" />
+      <Segmented v-if="rows.some((row) => row.percentile)" v-model="percentile" :label="t('health.percentile')" :options="(['p50', 'p99'] as const).map((value) => ({ value, text: value }))" />
       <Segmented v-model="scope" :label="t('health.lines')" :options="(['members', 'whole'] as const).map((value) => ({ value, text: t(`health.${value}`) }))" />
       <SpanChoice v-model="spanMs" :cluster-id="clusterId" />
       <Button v-if="members.length > LIMITS.columnsMax" size="s" @press="turns += 1">{{ t('health.nextMembers', { from: firstColumn + 1, to: firstColumn + columns.length, count: members.length }) }}</Button>
-      <p class="legend" aria-hidden="true"><span v-for="kind of ['leader', 'risk', 'plain', 'silent']" :key="kind"><i :class="kind" />{{ t(`health.legend.${kind}`) }}</span></p>
+      <p class="legend" aria-hidden="true"><span v-for="kind of ['leader', 'risk', 'plain', 'silent']" :key="kind"><i :class="kind" />{{ t(kind === 'leader' && hasPrimary ? 'health.primaryNow' : `health.legend.${kind}`) }}</span></p>
     </div>
     <FailureNotice v-if="status === 'unavailable'" :words="failure && tellFailure(failure)" :title="t('page.momentUnavailable')" />
     <LoadingState v-if="!derivation && status === 'loading'" />
     <EmptyState v-else-if="members.length === 0" :title="t('page.nothingHeard')" :text="t('page.nothingHeardHint')" />
-    <div v-else class="sheet" role="table" :aria-label="t('health.title')" :style="{ '--members': columns.length }">
+    <div v-else class="sheet" role="table" :aria-label="t('health.title')" :style="{ '--members': columns.length, '--name': `${namesWidthPx(heads)}px` }">
       <RowGroup v-slot="{ shown }" v-bind="shared" :rows="rows" :wanted="range" :marks="marks" @toggle="toggle">
-        <HeadRow v-model:kept="kept" :columns="columns" :events="events" :is-leaderless="isLeaderless" :range="shown" @point="pointed = $event" />
+        <HeadRow v-model:kept="kept" :columns="columns" :heads="heads" :has-primary="hasPrimary" :events="events" :is-leaderless="isLeaderless" :range="shown" @point="pointed = $event" />
       </RowGroup>
-      <RowGroup v-bind="shared" :rows="COMING_ROWS" :wanted="ahead" :marks="aheadMarks" :outlook="outlook" @toggle="toggle">
+      <RowGroup v-if="coming.length > 0" v-bind="shared" :rows="coming" :wanted="ahead" :marks="aheadMarks" :outlook="outlook" @toggle="toggle">
         <div class="coming" role="row">
           <div role="cell"><h2>{{ t('health.coming') }}</h2> {{ t('health.reach', { back: format.duration(past.toMs - past.fromMs), ahead: format.duration(ahead.toMs - past.toMs) }) }}</div>
         </div>
       </RowGroup>
     </div>
+    <p v-if="unreported" class="faint">{{ t('health.unreported', { names: unreported }) }}</p>
   </div>
 </template>
 
@@ -109,7 +124,7 @@ const outlook = computed(() => {
 .legend .plain { height: 1px; background: var(--text-3); }
 .legend .silent { height: 12px; background: var(--hatch); border: 1px solid var(--line); }
 .sheet {
-  --columns: 172px minmax(200px, 1fr) repeat(var(--members), 76px);
+  --columns: 172px minmax(200px, 1fr) repeat(var(--members), max(76px, var(--name) + 44px));
   position: relative; display: flex; flex: 1; flex-direction: column; overflow-x: auto; background: var(--surface-2); border: 1px solid var(--line); border-radius: var(--radius-m);
 }
 .coming { padding: var(--space-1) var(--space-3); font-size: var(--text-s); color: var(--text-2); background: var(--surface-1); border-top: 1px solid var(--line); }

@@ -28,6 +28,10 @@ const props = defineProps<{
   silentAfterMs: number
   /** It leads now: there is nothing it could be behind. */
   leads: boolean
+  /** Nobody leads, and the lag is the member's own backlog. */
+  isOwnBacklog?: boolean
+  /** Its lag is not recorded. */
+  lacksChart?: boolean
 }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { t, locale } = useI18n()
@@ -52,7 +56,7 @@ const words = computed(() => {
   if (standing.value === 'catching-up' && eta !== null && rate !== null) return t('replication.standing.catchingUpIn', { rate, eta })
   if (standing.value === 'catching-up') return t('replication.standing.catchingUp', { rate: rate ?? '–' })
   if (standing.value === 'falling-behind') return t('replication.standing.fallingBehind', { rate: rate ?? '–' })
-  return t(`replication.standing.${standing.value}`)
+  return t(`replication.standing.${standing.value === 'level' && props.isOwnBacklog ? 'applied' : standing.value}`)
 })
 const chartLabel = computed(() => t('replication.chartLabel', { name: props.name, unit: t(`replication.units.${props.unit}`) }))
 
@@ -71,12 +75,12 @@ async function save(kind: 'csv' | 'png'): Promise<void> {
       <p class="now"><span v-if="standing === 'silent'" class="silent">{{ silentText }}</span><Figure v-else-if="!leads" :value="shown" size="m" /></p>
       <p class="words"><span class="sign" aria-hidden="true" />{{ words }}</p>
       <p v-if="lag" class="by">{{ t('replication.by', { name: byName }) }} · {{ t(`replication.stages.${lag.stage}`) }} · {{ t(`replication.basis.${lag.basis}`) }}<template v-if="!isUnknown(lag.flow)"> · <span class="mono">{{ lag.flow }}</span></template></p>
-      <span class="tools">
+      <span v-if="!lacksChart" class="tools">
         <IconButton size="s" :label="t('page.exportPng', { what: chartLabel })" @press="save('png')"><Image :size="13" /></IconButton>
         <IconButton size="s" :label="t('page.exportCsv', { what: chartLabel })" @press="save('csv')"><Download :size="13" /></IconButton>
       </span>
     </header>
-    <div class="chart">
+    <div v-if="!lacksChart" class="chart">
       <p v-if="lines.length === 0" class="none">{{ loading ? t('page.loading') : t('replication.noPoints') }}</p>
       <TimeChart
         v-else ref="chart" :label="chartLabel" :series="lines" :from-ms="range.fromMs" :to-ms="range.toMs" :locale="locale" :moment-ms="momentMs" :ceiling-at-least="Math.max(ceiling ?? 0, CEILING_MIN[unit])"
@@ -89,6 +93,7 @@ async function save(kind: 'csv' | 'png'): Promise<void> {
 <style scoped>
 .follower { display: flex; flex-direction: column; min-width: 0; background: var(--surface-2); border: 1px solid var(--line); border-radius: var(--radius-m); }
 header { display: grid; grid-template-columns: auto 1fr auto; gap: 0 var(--space-3); align-items: baseline; padding: var(--space-3) var(--space-3) var(--space-1); }
+header:last-child { padding-bottom: var(--space-3); }
 h2 { font-size: var(--text-m); font-weight: var(--weight-strong); color: var(--text-1); }
 .now { grid-column: 2; }
 .tools { grid-row: 1; grid-column: 3; display: flex; }

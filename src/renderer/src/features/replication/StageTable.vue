@@ -63,7 +63,7 @@ const rows = computed(() => {
       note: trouble === null ? (fedBy ?? (lag?.sync ? t(`standbys.sync.${lag.sync}`) : '')) : t(`standbys.notes.${trouble}`, { fence }),
       position: last === null || (figures?.marks.length ?? 0) > 0 ? '' : t(group?.role === 'primary' ? 'standbys.newest' : 'standbys.reached', { position: last }),
     }
-  })
+  }).sort((one, other) => Number(other.isPrimary) - Number(one.isPrimary))
 })
 </script>
 

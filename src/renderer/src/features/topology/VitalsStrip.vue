@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Six small charts of the most telling vitals, with one stretch of time and one crosshair. A press opens that row of the Health page. */
-import { computed, defineAsyncComponent, shallowRef } from 'vue'
+import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink, useRouter } from 'vue-router'
 import { isUnknown, vitalOf } from '../../../../core/observation'
@@ -11,11 +11,13 @@ import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
 import { wholeOf } from '../../composables/vitals/model'
 import { DATABASE, recentRows, type Row } from '../../composables/vitals/rows'
 import { useForecast } from '../../composables/vitals/useForecast'
-import { useVitals, useVitalWords } from '../../composables/vitals/useVitals'
+import { useReported, useVitals, useVitalWords } from '../../composables/vitals/useVitals'
 
 /** The drawing does not wait for the library of the charts. */
 const TimeChart = defineAsyncComponent(() => import('../../composables/charts/TimeChart.vue'))
-const ROWS = [...['requests', 'flush', 'commit', 'pending', 'answer'].flatMap((id) => recentRows('p99').filter((row) => row.id === id)), DATABASE]
+/** The most telling first. Later ones take the place of those that no member reports. */
+const ROWS = ['requests', 'flush', 'commit', 'pending', 'answer', 'database', 'memory', 'files', 'clock', 'failed'].flatMap((id) => [...recentRows('p99'), DATABASE].filter((row) => row.id === id))
+const TILES_MAX = 6
 /** Below two, so that even the shortest stretch has whole minutes: times with seconds would overlap. */
 const TICKS_MAX = 1.9
 const LINES_MAX = 9
@@ -31,7 +33,9 @@ const { moment } = useClusterMoment(props.clusterId)
 const derivation = useDerivation(props.clusterId)
 const openedAtMs = time.nowMs
 const isIdle = computed(() => time.nowMs - openedAtMs > IDLE_EVERY_MS && derivation.value?.need === 'well' && moment.value?.observations.every((said) => vitalOf(said, 'requests-per-second') === 0))
-const { members, charted, range, failure, isLoading, cellsOf, whyNone, chartsOf } = useVitals(props.clusterId, shallowRef(ROWS), useTimeRange(SPANS_MIN[1] * 60_000, props.clusterId), {
+const reported = useReported(props.clusterId, () => ROWS)
+const rows = computed(() => reported.value.slice(0, TILES_MAX))
+const { members, charted, range, failure, isLoading, cellsOf, whyNone, chartsOf } = useVitals(props.clusterId, rows, useTimeRange(SPANS_MIN[1] * 60_000, props.clusterId), {
   everyMs: () => (isIdle.value ? IDLE_EVERY_MS : 0), linesMax: LINES_MAX,
 })
 const { marks } = useMarks(props.clusterId, range)
@@ -57,7 +61,7 @@ const tiles = computed(() => charts.value.map(({ row, ...chart }) => {
 </script>
 
 <template>
-  <section class="vitals" :class="{ some: charted.length < members.length }" :aria-label="t('health.title')">
+  <section class="vitals" :class="{ some: charted.length < members.length, many: tiles.length > 4 }" :aria-label="t('health.title')">
     <div v-for="{ row, lines, ceiling, isEmpty, figure, note, reason, to, formatValue } of tiles" :key="row.id" class="tile">
       <RouterLink :to="to" :title="figure === null ? reason : note">
         <span class="title">{{ titleOf(row) }}</span>
@@ -79,7 +83,7 @@ const tiles = computed(() => charts.value.map(({ row, ...chart }) => {
 
 <style scoped>
 .vitals {
-  display: grid; flex: none; grid-template-columns: repeat(6, minmax(112px, 1fr)); height: clamp(116px, 16vh, 180px); margin: 0 var(--space-4) var(--space-3); overflow: auto hidden;
+  display: grid; flex: none; grid-auto-columns: minmax(112px, 1fr); grid-auto-flow: column; height: clamp(116px, 16vh, 180px); margin: 0 var(--space-4) var(--space-3); overflow: auto hidden;
   background: var(--surface-2); border: 1px solid var(--line); border-radius: var(--radius-m);
 }
 .some { position: relative; padding-bottom: 20px; }
@@ -95,9 +99,9 @@ b { font-size: var(--figure-m); font-weight: var(--weight-medium); line-height: 
 .note { text-align: right; }
 .none { color: var(--text-3); }
 @media (min-height: 1000px) {
-  .vitals { grid-template: repeat(2, minmax(0, 1fr)) / repeat(3, minmax(112px, 1fr)); height: 33vh; }
-  .tile:nth-child(4) { border-left: 0; }
-  .tile:nth-child(n + 4) { border-top: 1px solid var(--line); }
+  .many { grid-auto-flow: row; grid-template: repeat(2, minmax(0, 1fr)) / repeat(3, minmax(112px, 1fr)); height: 33vh; }
+  .many .tile:nth-child(4) { border-left: 0; }
+  .many .tile:nth-child(n + 4) { border-top: 1px solid var(--line); }
 }
 @media (max-height: 520px) { .vitals { display: none; } }
 </style>

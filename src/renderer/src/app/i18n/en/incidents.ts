@@ -6,7 +6,7 @@ export default {
     cause: 'Likely cause', advice: 'What to do', openMoment: 'Open the moment', copy: 'Copy the report', silence: 'Silence…', newSilence: 'New silence…', plan: 'Plan maintenance…',
     acknowledge: 'Acknowledge', notAcknowledged: 'The incident was not acknowledged', note: 'Note', noteHint: 'A note for others (optional)',
     course: 'How it went', parts: 'Part of this: {list}', comma: ', ', leftOut: 'And {count} more, in the list of events.',
-    counts: { alert: '{n} alert | {n} alerts', election: '{n} election | {n} elections', link: '{n} link change | {n} link changes' },
+    counts: { alert: '{n} alert | {n} alerts', election: '{n} election | {n} elections', primary: '{n} change of the primary | {n} changes of the primary', link: '{n} link change | {n} link changes' },
     alert: { firing: 'firing', silenced: 'silenced', resolved: 'resolved', pending: 'pending', none: 'No rule has an alert.', off: 'Rules turned off: {names}' }, by: 'reported by {names}', console: 'this console',
     nothingOpen: 'Nothing open', nothingOpenSince: 'Nothing open since {when}', nothingHint: 'Each disturbance gets one card here: what happened, what it cost, what to do.',
     nonePast: 'No past incident is recorded.', earlier: 'Earlier', more: 'Show more', gone: 'The incident that was asked for is not among those of this time.',

@@ -72,9 +72,10 @@ export default {
   },
   replication: {
     toolbar: 'What the charts show', unit: 'Measured in', units: { entries: 'Entries', bytes: 'Bytes', seconds: 'Seconds' }, leader: '{name} leads; the others follow it.', noLeader: 'Nobody leads now.',
+    inView: 'Every member takes writes, and tells how many it has yet to apply.',
     by: 'said by {name}', stages: { sent: 'up to what was sent', written: 'up to what was written', flushed: 'up to what is on disk', applied: 'up to what was applied' },
     standing: {
-      leads: 'leads now; below is how far behind it was before', level: 'level with the leader', behind: 'behind, steady', 'falling-behind': 'falling behind', fallingBehind: 'falling behind by {rate} entries a second', catchingUp: 'catching up by {rate} entries a second',
+      leads: 'leads now; below is how far behind it was before', level: 'level with the leader', applied: 'has applied all that it received', behind: 'behind, steady', 'falling-behind': 'falling behind', fallingBehind: 'falling behind by {rate} entries a second', catchingUp: 'catching up by {rate} entries a second',
       catchingUpIn: 'catching up by {rate} entries a second; level in {eta}', 'catching-up': 'catching up', silent: 'silent for {span}: how far behind is not known', unknown: 'nobody tells how far behind',
     },
     basis: { 'leader-progress': 'as its leader counts', 'self-report-difference': 'two members compared', 'server-computed': 'as the engine computes' },

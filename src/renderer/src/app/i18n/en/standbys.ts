@@ -2,6 +2,7 @@
 export default {
   heading: 'How far each one is', note: 'behind the newest write of {name}', noPrimary: 'No member is primary, so nobody measures that.',
   member: 'Member', scale: 'Distance, on a logarithmic scale', time: 'Time', trend: 'Trend', newest: 'newest write {position}', reached: 'has reached {position}',
+  roles: { leading: 'primary', following: 'standby' }, newPrimary: 'new primary',
   stages: { sent: 'Sent', written: 'Written', flushed: 'Flushed', applied: 'Replayed' },
   unasked: 'standby, cannot be asked', subscriber: 'subscriber', level: 'nothing to replay',
   sync: { sync: 'each commit waits for it', quorum: 'one of those that confirm', potential: 'steps in to confirm', async: 'no commit waits for it' },

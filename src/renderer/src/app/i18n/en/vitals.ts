@@ -2,6 +2,7 @@ export default {
   health: {
     title: 'Health of the members', toolbar: 'What the charts show', percentile: 'Percentile', lines: 'Lines', members: 'Members', whole: 'Whole cluster',
     nextMembers: 'Members {from} to {to} of {count}: show the next', lift: 'Lift the line of {name}', elected: 'Elected', noElection: 'No election was recorded.',
+    primary: 'Primary', primaryNow: 'primary now', noNewPrimary: 'No change of the primary was recorded.', unreported: 'No member reports: {names}.',
     legend: { leader: 'leader now', risk: 'beyond its limit', plain: 'others', silent: 'no word' },
     rows: {
       flush: 'Disk flush', commit: 'Commit', requests: 'Requests', pending: 'Proposals pending', failed: 'Proposals failed', leaders: 'Leader changes', answer: 'Answer time',

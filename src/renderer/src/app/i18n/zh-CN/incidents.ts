@@ -9,7 +9,7 @@ export default {
     cause: '可能原因', advice: '处理建议', openMoment: '查看那一刻', copy: '复制报告', silence: '静默…', newSilence: '新建静默…', plan: '计划维护…',
     acknowledge: '确认', notAcknowledged: '未能确认此事故', note: '备注', noteHint: '留给他人的备注（可选）',
     course: '经过', parts: '包含：{list}', comma: '、', leftOut: '另有 {count} 条，见事件列表。',
-    counts: { alert: '{n} 个告警', election: '{n} 次选举', link: '{n} 次链路变化' },
+    counts: { alert: '{n} 个告警', election: '{n} 次选举', primary: '{n} 次主节点更换', link: '{n} 次链路变化' },
     alert: { firing: '触发中', silenced: '已静默', resolved: '已恢复', pending: '待触发', none: '没有规则产生告警。', off: '已关闭的规则：{names}' }, by: '来源：{names}', console: '本控制台',
     nothingOpen: '没有进行中的事故', nothingOpenSince: '自 {when} 起没有进行中的事故', nothingHint: '每次异常在这里对应一张卡片：发生了什么、影响多大、该怎么做。',
     nonePast: '没有已结束事故的记录。', earlier: '此前', more: '显示更多', gone: '所找的事故不在此时的记录中。',

@@ -75,9 +75,10 @@ export default {
   },
   replication: {
     toolbar: '图表内容', unit: '计量方式', units: { entries: '条目', bytes: '字节', seconds: '秒' }, leader: '{name} 是领导者，其余成员跟随。', noLeader: '当前没有领导者。',
+    inView: '每个成员都接受写入，并报告自己还有多少尚未应用。',
     by: '来源：{name}', stages: { sent: '以已发送计', written: '以已写入计', flushed: '以已落盘计', applied: '以已应用计' },
     standing: {
-      leads: '当前是领导者；下方是此前落后的情况', level: '与领导者一致', behind: '落后，保持稳定', 'falling-behind': '差距拉大', fallingBehind: '差距每秒扩大 {rate} 条', catchingUp: '正在追赶，每秒 {rate} 条',
+      leads: '当前是领导者；下方是此前落后的情况', level: '与领导者一致', applied: '已应用收到的全部写入', behind: '落后，保持稳定', 'falling-behind': '差距拉大', fallingBehind: '差距每秒扩大 {rate} 条', catchingUp: '正在追赶，每秒 {rate} 条',
       catchingUpIn: '正在追赶，每秒 {rate} 条；{eta}后追平', 'catching-up': '正在追赶', silent: '已静默 {span}：落后多少未知', unknown: '没有成员说明落后多少',
     },
     basis: { 'leader-progress': '按领导者的记录', 'self-report-difference': '比较两个成员得出', 'server-computed': '由引擎得出' },

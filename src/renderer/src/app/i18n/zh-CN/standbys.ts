@@ -4,6 +4,7 @@ import type { Translated } from '../../../ui'
 export default {
   heading: '各成员的进度', note: '落后于 {name} 的最新写入多少', noPrimary: '没有成员是主节点，因此无人测量。',
   member: '成员', scale: '距离（对数刻度）', time: '时间', trend: '趋势', newest: '最新写入 {position}', reached: '已到达 {position}',
+  roles: { leading: '主节点', following: '备库' }, newPrimary: '新的主节点',
   stages: { sent: '已发送', written: '已写入', flushed: '已刷盘', applied: '已重放' },
   unasked: '备库，无法询问', subscriber: '订阅者', level: '没有待重放的内容',
   sync: { sync: '每次提交都等待它', quorum: '可确认提交的备库之一', potential: '需要时接替确认', async: '提交不等待它' },

@@ -5,6 +5,7 @@ export default {
   health: {
     title: '成员健康状况', toolbar: '图表显示的内容', percentile: '百分位', lines: '曲线', members: '各成员', whole: '整个集群',
     nextMembers: '第 {from} 至 {to} 个成员，共 {count} 个：显示下一组', lift: '突出 {name} 的曲线', elected: '当选者', noElection: '没有选举记录。',
+    primary: '主节点', primaryNow: '现任主节点', noNewPrimary: '没有主节点更换的记录。', unreported: '没有成员报告：{names}。',
     legend: { leader: '现任领导者', risk: '超出限值', plain: '其他', silent: '无应答' },
     rows: {
       flush: '刷盘', commit: '提交', requests: '请求', pending: '待决提案', failed: '失败提案', leaders: '领导者更换', answer: '应答时间',
