@@ -33,7 +33,8 @@ function fenceClaim(survey: Survey): Claim<Fence> {
   const { reign, quorum, nowMs } = survey
   if (quorum && reign !== null && !isUnknown(reign.fence)) return { value: reign.fence, ...speakerOf(survey, reign) }
   let best: { fence: Fence; voice: Voice } | null = null
-  for (const voice of survey.voices) {
+  // A standby may still be in the reign of the primary before.
+  for (const voice of quorum && survey.rule === 'primary' ? [] : survey.voices) {
     const fence = voice.group?.fence
     if (fence === undefined || isUnknown(fence)) continue
     if (best === null || (compareFences(fence, best.fence) ?? 0) > 0) best = { fence, voice }

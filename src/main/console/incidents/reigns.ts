@@ -1,5 +1,5 @@
 /** Follows who leads a cluster: a time without a leader, and an election, are signs. Pure. */
-import { takesWrites, type Sentence } from '../../../core/observe'
+import { isOrdered, takesWrites, type Sentence } from '../../../core/observe'
 import { words } from './case'
 import { INCIDENT_LIMITS } from './limits'
 import { nameIn, type Scene, type Sign } from './signs'
@@ -9,6 +9,7 @@ interface Reign {
   /** Null if the cluster needs no leader. */
   readonly leaderId: string | null
   readonly fenceKey: string
+  /** Empty if it is not known, or does not tell reigns apart. */
   readonly fence: string
 }
 
@@ -28,7 +29,7 @@ export interface Vacancy {
 function reignIn({ derivation: { leader, fence, store, margin } }: Scene): Reign | null {
   if (store !== undefined && (margin.canLose ?? -1) >= 0) return { leaderId: null, fenceKey: 'fence.unknown', fence: '' }
   if (!('value' in leader) || leader.value === null) return null
-  return 'value' in fence ? { leaderId: leader.value, fenceKey: `fence.${fence.value.kind}`, fence: fence.value.label ?? String(fence.value.value) } : { leaderId: leader.value, fenceKey: 'fence.unknown', fence: '' }
+  return 'value' in fence && isOrdered(fence.value) ? { leaderId: leader.value, fenceKey: `fence.${fence.value.kind}`, fence: fence.value.label ?? String(fence.value.value) } : { leaderId: leader.value, fenceKey: 'fence.unknown', fence: '' }
 }
 
 function lastHeard({ moment, derivation: { atMs } }: Scene, nodeId: string | null | undefined, isReplaced: boolean): number {
@@ -42,7 +43,7 @@ function lastHeard({ moment, derivation: { atMs } }: Scene, nodeId: string | nul
 
 /** Such a reign lasts through configurations: members come and go, and writes wait for them, while the first stays. */
 const isAppointed = ({ fenceKey }: Reign): boolean => fenceKey === 'fence.configuration'
-const isSame = (one: Reign | null, other: Reign): boolean => one?.leaderId === other.leaderId && (one.fence === other.fence || isAppointed(other))
+const isSame = (one: Reign | null, other: Reign): boolean => one?.leaderId === other.leaderId && (one.fence === other.fence || one.fence === '' || other.fence === '' || isAppointed(other))
 
 export class Reigns {
   vacancy: Vacancy | null = null
@@ -87,6 +88,6 @@ const isShortOfVoters = ({ derivation: { margin } }: Scene): boolean => margin.a
 export function outcomeOf(scene: Scene, from: Reign | null, by: Reign, afterMs: number): Sentence {
   if (by.leaderId === null || (isAppointed(by) && isSame(from, by))) return words('incident.went-on', { afterMs })
   const parameters = { leader: nameIn(scene, by.leaderId), fenceKey: by.fenceKey, fence: by.fence, afterMs }
-  const how = by.leaderId === from?.leaderId ? 'led-again' : 'took-over'
+  const how = `${by.leaderId === from?.leaderId ? 'led-again' : 'took-over'}${by.fence === '' ? '.unfenced' : ''}` as const
   return words(from !== null && afterMs > 0 ? `incident.${how}.after` : `incident.${how}`, parameters)
 }
