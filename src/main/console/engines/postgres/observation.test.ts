@@ -55,7 +55,7 @@ test('a synchronous standby that hangs stops writes until the primary drops it; 
   expect(after).toMatchObject({ state: 'at-risk', codes: ['node-failed', 'postgres.slot-inactive'], lag: [{ name: 'p2', bytes: unknown('unreachable') }, { name: 'p3', sync: 'sync' }] })
   expect(after.texts[1]).toMatch(/^The slot p2 has no reader and holds back 174.* KiB of WAL on p1\.$/)
   expect(seen(WELL, local(P1_SLOT_LOST, P3)).codes).toEqual(['node-failed', 'postgres.slot-lost'])
-  expect(seen(WELL, local({ ...P1, senders: null }, P3_CUT_OFF))).toMatchObject({ state: 'no-quorum', codes: ['node-failed', 'quorum-lost', 'standby-astray'] })
+  expect(seen(WELL, local({ ...P1, senders: null }, P3_CUT_OFF))).toMatchObject({ state: 'no-quorum', codes: ['node-failed', 'quorum-lost', 'standby-astray', 'postgres.upstream-away'] })
 })
 
 test.each([['p2, p3', 1], ['ANY 2 (p2, p3)', 2], ['2(*)', 2], ['first 3 (a, b, c)', 3], ['2', 1]])('%s waits for %i', (syncNames, count) => {
@@ -104,6 +104,13 @@ test('a primary shows the standbys that nobody can ask, and hints where they may
 test('a standby hints at its primary, and does not say that writes have stopped while it is fed', () => {
   expect(seen({ 'db2:7021': P2 })).toMatchObject({ text: 'Unknown. 1 standby answers, and no primary can be asked.', codes: ['postgres.upstream-unknown'], answers: [{ hints: ['db2:9769'] }] })
   for (const conninfo of [`host='a,b' port=1,2`, 'postgresql://a:1,b:2/x?application_name=y']) expect(seen(local({ ...P3_CUT_OFF, conninfo })).answers[0]?.hints).toEqual(['a:1', 'b:2'])
+})
+
+test('a standby that is found alone names the server that it waits for, and a successor is looked for on its machine', () => {
+  const alone = seen(local(P3_CUT_OFF))
+  expect([alone.texts.at(-1), alone.answers[0]?.hasNeighbour]).toEqual([expect.stringContaining('waits for WAL from 127.0.0.1:1, which is no known member.'), true])
+  const known = seen(WELL, local({ ...P3_CUT_OFF, conninfo: `host=127.0.0.1 port=${P1.port}` }))
+  expect([known.codes.includes('postgres.upstream-away'), known.answers[0]?.hasNeighbour]).toEqual([false, false])
 })
 
 test('a server under two addresses is one member', () => {

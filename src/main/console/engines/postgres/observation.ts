@@ -2,8 +2,9 @@
 import { isUnknown, unknown, type Confirmation, type GroupObservation, type Measured, type PeerObservation, type Position, type Reading, type SlotObservation } from '../../../../core/observation'
 import { bytesInWords } from '../../../../core/observe'
 import type { Answer } from '../engine'
-import type { KnownMember } from '../membership'
+import { memberAt, type KnownMember } from '../membership'
 import { lagWith, logWith, NOT_REPORTED, saidWith } from '../said'
+import { splitEndpoint } from '../transport'
 import { guessesFor, idOf, isOwnHost, membersServed, noteOf, selfOf, strangerOf, upstreamOf, upstreamsOf, type Heard } from './identity'
 import type { Sender, Status } from './questions'
 
@@ -123,7 +124,7 @@ function groupOf(status: Status, leaderId: GroupObservation['leaderId'], served:
 
 export interface Mapped extends Answer {
   readonly memberId: string
-  /** A standby that is no known member runs on the machine of this server. */
+  /** A server that is no known member may run on the machine of this one: a standby, or the successor of a primary that ran there. */
   readonly hasNeighbour: boolean
 }
 
@@ -138,13 +139,15 @@ export function answerOf(heard: Heard, measured: Pick<Answer['said'], 'rttMs' | 
   const leaderId = status.primary !== null ? id : status.receiver?.isStreaming !== true ? null : (upstreamOf(heard, id)?.id ?? unknown('unreachable'))
   const group = groupOf(status, leaderId, served)
   const upstreams = typeof leaderId === 'string' ? [] : upstreamsOf(heard)
+  const awaited = leaderId === null && upstreams.every((each) => memberAt(heard.known, each) === undefined) ? upstreams : []
   return {
     clusterId: status.systemId, memberId: id, members: [self], hints: [...new Set([...upstreams, ...unknowns.flatMap((sender) => guessesFor(heard, sender))])],
-    hasNeighbour: unknowns.some(({ address }) => isOwnHost(address) || address === status.address),
+    hasNeighbour: unknowns.some(({ address }) => isOwnHost(address) || address === status.address) || awaited.some((each) => isOwnHost(splitEndpoint(each).host)),
     said: saidWith({
       ...rest, groups: [group], storage: { usedBytes, inUseBytes: NOT_REPORTED, quotaBytes: unknown('not-supported') },
       readings: [
         ...syncReadings(heard, self, group.waitsFor), ...when(isUnknown(leaderId), { rule: 'postgres.upstream-unknown', subject: upstreams[0] ?? '' }),
+        ...when(awaited.length > 0, { rule: 'postgres.upstream-away', subject: awaited.join(', ') }),
         ...slotReadings(status, group.slots ?? []), ...served.flatMap((each) => peerReadings(status, each)), ...ownReadings(status),
       ],
       extras: { system_identifier: status.systemId, synchronous_standby_names: status.syncNames, synchronous_commit: status.syncCommit },

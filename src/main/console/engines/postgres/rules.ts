@@ -54,6 +54,18 @@ export const RULES: readonly EngineRule[] = [{
     },
   },
 }, {
+  code: 'postgres.upstream-away', severity: 'warning', limit: null, pendingForMs: 30_000, isEffect: true, source: OWN,
+  words: {
+    en: {
+      title: 'A standby waits for an unknown server', says: '{name} waits for WAL from {subject}, which is no known member. If another server was promoted, give its address too.',
+      cause: 'That server is down or was replaced, or primary_conninfo is wrong.', advice: 'Look for a primary elsewhere before you promote this standby, and read the log of the standby.',
+    },
+    'zh-CN': {
+      title: '备库在等待未知的服务器', says: '{name} 在等待来自 {subject} 的 WAL，而该地址不是已知成员。若已提升了另一台服务器，请一并给出其地址。',
+      cause: '该服务器已停止或已被替换，或 primary_conninfo 有误。', advice: '提升此备库之前，先确认别处没有主节点，并查看该备库的日志。',
+    },
+  },
+}, {
   code: 'postgres.cannot-follow', severity: 'warning', limit: { value: 30_000, unit: 'ms' }, pendingForMs: 0, source: OWN,
   words: {
     en: {
