@@ -11,8 +11,8 @@ import { jsz, META, nameless, replica, STREAM } from './recorded.fixture'
 
 const NAMES = ['n1', 'n2', 'n3'] as const
 const about = (nodeId: string) => ({ clusterId: 'c', nodeId, name: nodeId, atMs: 0, source: { endpoint: '', path: 'direct' as const } })
-const read = (self: string, text: string, known: readonly string[] = NAMES, kept = new KeptGroups()) =>
-  streamingOf(v.parse(jszSchema, parseExactJson(text)), self, known.map((name) => ({ id: name, name, addresses: [], voter: true })), kept)
+const read = (self: string, text: string, known: readonly string[] = NAMES, kept = new KeptGroups(), unasked = '') =>
+  streamingOf(v.parse(jszSchema, parseExactJson(text)), self, known.map((name) => ({ id: name, name, addresses: name === unasked ? [] : [`${name}:4222`], voter: true })), kept)
 const answer = (self: string, text: string, known?: readonly string[]): NodeObservation => ({ ...about(self), ...saidWith({ rttMs: 1, version: '2.9.10', groups: read(self, text, known).groups }) })
 const seen = (...observations: NodeObservation[]) => derive({ clusterId: 'c', atMs: 0, observations, expected: observations.map(({ nodeId: id }) => ({ id, name: id, endpoint: '', voter: true })) }, 0)
 const statesIn = (...observations: NodeObservation[]) => seen(...observations).groups.map(({ state }) => state)
@@ -63,4 +63,10 @@ test('a removed server that joins again counts in the meta group', () => {
 test('followers that name a killed leader have none', () => {
   const states = statesIn(answer('n1', jsz(META.n1, STREAM.n1)), silentObservation(about('n2'), 'refused', ''), answer('n3', jsz(META.n3, STREAM.n3)))
   expect(states).toEqual(['no-quorum', 'no-quorum', 'at-risk'])
+})
+
+test('a server that was away at the first look may hold streams that nobody lists', () => {
+  const text = jsz(META.n2, { leader: 'n2', replicas: [replica('n1'), replica('n3', { offline: true })] })
+  expect(read('n2', text, NAMES, undefined, 'n3').readings).toEqual([{ rule: 'nats.streams-unseen', about: null, subject: 'n3' }])
+  expect(read('n2', text).readings).toEqual([])
 })

@@ -103,10 +103,13 @@ export function streamingOf(jsz: Jsz, self: string, known: readonly KnownMember[
   })
   const { memory, config: { max_memory: memoryMax }, meta_cluster: meta } = jsz
   const unseen = (meta?.cluster_size ?? 1) - Math.max(1, known.length)
+  // Only a server itself lists the streams that have no other replica.
+  const neverAsked = known.filter(({ name, addresses }) => addresses.length === 0 && isAway.get(name) === true)
   return { groups: kept.after(drafts), isAway, readings: [
     ...[...silentMs].map(([name, value]): Reading => ({ rule: 'nats.replica-silent', about: idOfName(name), value })),
     ...(memory > 0n && memoryMax > 0n ? [{ rule: 'nats.memory-store' as const, value: Number((100n * memory) / memoryMax) / 100 }] : []),
     ...(unseen > 0 ? [{ rule: 'nats.servers-unseen' as const, about: null, value: unseen }] : []),
+    ...neverAsked.map(({ name: subject }): Reading => ({ rule: 'nats.streams-unseen', about: null, subject })),
     ...(all.length > GROUPS_MAX ? [{ rule: 'nats.groups-cut' as const, value: all.length - GROUPS_MAX, detail: String(GROUPS_MAX) }] : []),
   ] }
 }

@@ -89,7 +89,7 @@ class ServerSession implements Session {
   }
 
   #streamingOf(jsz: Jsz, self: string, known: readonly KnownMember[]): Streaming {
-    const names = known.map(({ name }) => name).join()
+    const names = known.map(({ name, addresses }) => `${name} ${addresses.length}`).join()
     if (this.#derived?.jsz !== jsz || this.#derived.names !== names) this.#derived = { jsz, names, streaming: streamingOf(jsz, self, known, this.#kept) }
     return this.#derived.streaming
   }

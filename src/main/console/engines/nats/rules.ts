@@ -52,6 +52,18 @@ export const RULES: readonly EngineRule[] = [{
     },
   },
 }, {
+  code: 'nats.streams-unseen', severity: 'warning', limit: null, pendingForMs: 30_000, isEffect: true, source: 'Quorate',
+  words: {
+    en: {
+      title: 'Streams may be missing', says: '{subject} was away before Quorate could ask it. Streams that only it holds take no writes, and are not listed here.',
+      cause: 'No other server lists a stream that has its only replica there.', advice: 'Start the server again. Until then, take the list of streams as incomplete.',
+    },
+    'zh-CN': {
+      title: '可能遗漏了流', says: '{subject} 在 Quorate 询问之前就已离线。仅存于其上的流无法写入，也未在此列出。',
+      cause: '唯一副本在该服务器上的流，不会被其他服务器列出。', advice: '重新启动该服务器。在此之前，请将流的列表视为不完整。',
+    },
+  },
+}, {
   code: 'nats.streams-unread', severity: 'warning', limit: null, pendingForMs: 30_000, source: 'Quorate',
   words: {
     en: {
