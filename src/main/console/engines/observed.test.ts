@@ -85,3 +85,9 @@ test('a first look waits for a member that has more to tell, and keeps its notes
   await cluster.discover()
   expect([seen(), cluster.membership.members[0]?.notes, cluster.engine]).toEqual([{ a: 'ok', b: 'ok' }, { group: 'west' }, 'Toy 1 in a box'])
 })
+
+test('a member without an address does not ask for one that the user has given already', async () => {
+  const { cluster } = clusterOf(['a:1', 'dead:1'], { 'a:1': says('a', { members: [member('a'), { ...member('b'), addresses: [] }] }) })
+  await cluster.discover()
+  expect(cluster.moment().observations.find(({ nodeId }) => nodeId === 'b')?.reason).toContain('It may be the one at dead:1, where no member has answered.')
+})

@@ -142,8 +142,9 @@ export class ObservedCluster {
 
   async #askAt(target: Place, timeoutMs: number): Promise<AskOutcome> {
     if (target.endpoint === '') {
+      const unclaimed = targetsOf(this.#membership).flatMap(({ memberId, endpoint }) => (memberId === null ? [endpoint] : []))
       return { ok: false, trouble: trouble('unreachable', 'unknown', 'dns', `${target.name} announces no address for clients.`,
-        'It may be down, or may not have joined yet. If it has an address, give that beside the others.') }
+        unclaimed.length > 0 ? `It may be the one at ${unclaimed.join(' or ')}, where no member has answered.` : 'It may be down, or may not have joined yet. If it has an address, give that beside the others.') }
     }
     return this.#memberAt(target.endpoint).ask(timeoutMs, knownIn(this.#membership))
   }
