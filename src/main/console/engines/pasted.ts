@@ -96,6 +96,8 @@ export interface Tool {
   readonly programs: readonly string[]
   /** Flags that take a value. */
   readonly flags: Readonly<Record<string, string>>
+  /** Flags whose value is joined to them, or left out. */
+  readonly joinedFlags?: Readonly<Record<string, string>>
   readonly switches?: Readonly<Record<string, string>>
   /** What the words mean that are no flags, in their order. */
   readonly operands?: readonly string[]
@@ -121,7 +123,9 @@ export function settingsOfCall(tool: Tool, commands: readonly (readonly Piece[])
     const [written, flag] = /^(--[^=]+|-[^-])=?/.exec(word.text) ?? []
     const joined = written === undefined || (written === flag && written === word.text) ? undefined : partOf(word, written.length)
     const takesValue = flag === undefined ? undefined : meaningIn(tool.flags, flag)
+    const mayTakeValue = meaningIn(tool.joinedFlags, flag ?? '')
     if (flag === undefined) settings.push([operands.shift() ?? 'unused', word])
+    else if (mayTakeValue !== undefined) settings.push([mayTakeValue, joined ?? unwritten('')])
     else if (takesValue === undefined) settings.push([meaningIn(tool.switches, flag) ?? 'unused', joined ?? unwritten('true')])
     else settings.push([takesValue, joined ?? words.shift() ?? unwritten('')])
   }
