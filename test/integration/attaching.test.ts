@@ -74,6 +74,11 @@ describe.skipIf(!installed('redis-server', 'redis-server') || !etcdInstalled())(
     expect(await servers.run(['redis-cli', '-u', `redis://${at.open}`, 'info', 'commandstats'])).not.toContain('cmdstat_auth')
   })
 
+  it('the command line says how a password is given, and how an address is written', async () => {
+    expect((await runHere('observe', `redis://${at.guarded}`, ...PATIENT)).stderr).toContain('--password-file FILE')
+    expect((await runHere('observe', at.open, '--data', temporaryFolder())).stderr).toContain('An address begins with its engine')
+  })
+
   it('the command line attaches, forgets a member that is gone, and detaches; an address can be added', async () => {
     const data = ['--data', temporaryFolder()]
     const { client } = await startConsole(data[1])

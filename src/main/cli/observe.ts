@@ -12,7 +12,7 @@ import { EXIT, type ExitCode } from './exit-codes'
 import { failed, printed, type Outcome } from './outcome'
 import { observationJson } from './public-json'
 import { observationTable } from './table'
-import type { AddressTarget, ObserveTarget } from './target'
+import { EXAMPLE_ADDRESS, type AddressTarget, type ObserveTarget } from './target'
 import { throughHost } from './through-host'
 import { watch, type Look, type Observed, type Watcher } from './watch'
 
@@ -73,9 +73,12 @@ async function observeMembers({ target, ifAsked }: AddressTarget, options: Obser
   }
 }
 
+const HOW_TO_SIGN_IN = 'A user is named with --user NAME, and a password comes from --password-file FILE or QUORATE_PASSWORD.'
+
 async function whyNobody(engine: Engine, target: Target, tunnels: Tunnels | null): Promise<Failure | null> {
   const probed = await probe(engine, target, Date.now, tunnels)
-  return probed.ok ? probed.value.failure : probed.error
+  const failure = probed.ok ? probed.value.failure : probed.error
+  return failure?.code === 'auth-failed' && target.auth === null ? { ...failure, hint: `${failure.hint ?? ''} ${HOW_TO_SIGN_IN}` } : failure
 }
 
 export const noConsole = (dataDirectory: string): Failure => ({
@@ -84,8 +87,9 @@ export const noConsole = (dataDirectory: string): Failure => ({
 })
 
 async function observeNamed(name: string, { dataDirectory, group }: ObserveOptions, use: Use): Promise<Outcome> {
+  const asAddress = /^\S+:\d+$/.test(name) && { hint: `${name} was taken for the name of a cluster. An address begins with its engine, as in ${EXAMPLE_ADDRESS}; --help lists them.` }
   const reached = await reachConsole(dataDirectory, { onlyLooks: true })
-  if (reached === null) return failed(noConsole(dataDirectory))
+  if (reached === null) return failed({ ...noConsole(dataDirectory), ...asAddress })
   if (!reached.ok) return failed(reached.error)
   const { client: connection, release } = reached.value
   try {
@@ -94,7 +98,7 @@ async function observeNamed(name: string, { dataDirectory, group }: ObserveOptio
     const found = listed.value.find((each) => each.id === name) ?? listed.value.find((each) => each.name === name)
     if (found === undefined) {
       const known = listed.value.map((each) => each.name).join(', ')
-      return failed({ code: 'not-found', message: `The console knows no cluster called ${name}.`, hint: known === '' ? 'It has no clusters yet.' : `It knows: ${known}.` })
+      return failed({ code: 'not-found', message: `The console knows no cluster called ${name}.`, hint: known === '' ? 'It has no clusters yet.' : `It knows: ${known}.`, ...asAddress })
     }
     // Says why, if the console cannot read the cluster.
     const state = found.isManaged ? await connection.call('sandbox.state', { clusterId: found.id }) : null

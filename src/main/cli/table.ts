@@ -117,7 +117,7 @@ export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment
   const byName = [...moment.observations].sort((a, b) => (a.name < b.name ? -1 : 1))
   lines.push(memberTable(byName, derivation, nameOf))
   const silent = byName.filter((each) => each.reason !== undefined)
-  if (silent.length > 0) lines.push('', ...silent.map((each) => `  ${each.name}: ${each.reason ?? ''}`))
+  if (silent.length > 0) lines.push('', ...silent.map(({ name, reason = '' }) => (reason.startsWith(`${name} `) ? `  ${reason}` : `  ${name}: ${reason}`)))
   const lock = lockLines(byName)
   if (lock.length > 0) lines.push('', 'Lock', ...lock)
   if (derivation.configuration) lines.push('', 'Who belongs', ...configurationLines(derivation.configuration, nameOf))
@@ -129,7 +129,7 @@ export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment
   if (derivation.disagreements.length > 0) {
     lines.push('', `Disagreements${ofGroup}`)
     for (const { about, views } of derivation.disagreements) {
-      lines.push(`  ${about}: ${views.map(({ value, nodeIds }) => `${nameOf(value)} (${nodeIds.map(nameOf).join(', ')})`).join(' · ')}`)
+      lines.push(`  ${inWords({ key: `about.${about}`, parameters: {} })}: ${views.map(({ value, nodeIds }) => `${nameOf(value)} (${nodeIds.map(nameOf).join(', ')})`).join(' · ')}`)
     }
   }
   if (derivation.issues.length > 0) lines.push('', 'Issues', ...derivation.issues.map((issue) => `  ${issue.severity}: ${inWords(issue.sentence)}`))
