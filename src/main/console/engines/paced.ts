@@ -4,6 +4,22 @@
 const REST_FOR_EACH_MS = 9
 const REST_MS_MAX = 60_000
 
+const FEW = { rounds: 4, msMax: 15_000 } as const
+
+/**
+ * Paces a page of figures, which costs more than all other questions of a round. The returned function is called once in each round. It is true in the
+ * first and then in every fourth, or sooner where rounds are far apart.
+ */
+export function everyFewRounds(): () => boolean {
+  let last = { rounds: Infinity, atMs: 0 }
+  return () => {
+    last.rounds += 1
+    if (last.rounds < FEW.rounds && performance.now() - last.atMs < FEW.msMax) return false
+    last = { rounds: 0, atMs: performance.now() }
+    return true
+  }
+}
+
 export interface Taken<Value> {
   readonly value: Value
   /** When the reading began, by `performance.now()`. */

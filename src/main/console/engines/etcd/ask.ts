@@ -2,6 +2,7 @@
 import type { Access, AskOutcome, Member } from '../engine'
 import { orAfter } from '../../time/or-after'
 import { PageReader } from '../http'
+import { everyFewRounds } from '../paced'
 import { examineTransport, explain } from '../transport'
 import type { Trouble } from '../trouble'
 import { ETCD } from './description'
@@ -28,6 +29,7 @@ export class EtcdMemberConnection implements Member {
   readonly #token: TokenHolder
   readonly #progress: PageReader
   readonly #vitals: VitalsReader
+  readonly #areVitalsDue = everyFewRounds()
   #diagnosis: { readonly about: string; readonly trouble: Trouble; readonly atMs: number } | null = null
   #diagnosing: Promise<Trouble> | null = null
   #timeoutsInARow = 0
@@ -52,8 +54,8 @@ export class EtcdMemberConnection implements Member {
 
   async ask(timeoutMs: number): Promise<AskOutcome> {
     const read = await this.read(timeoutMs)
-    if (read.ok) void this.#vitals.refresh()
-    else this.#vitals.forget('not-measured')
+    if (!read.ok) this.#vitals.forget('not-measured')
+    else if (this.#areVitalsDue()) void this.#vitals.refresh()
     return read.ok ? { ok: true, answer: answerOf({ ...read.answer, health: this.#vitals.latest }) } : read
   }
 

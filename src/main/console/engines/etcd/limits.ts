@@ -10,8 +10,8 @@ export const AUTHENTICATE_RETRY_MS = 5_000
 export const AUTHENTICATE_TIMEOUT_MS = 4_000
 /** Why a connection fails is looked into once in this time per endpoint. */
 export const DIAGNOSIS_EVERY_MS = 10_000
-/** /metrics is read with the first round after this time: every 2 s at the usual interval. */
-export const METRICS_EVERY_MS = 1_800
+/** /metrics is read at most this often. Every fourth round is 2 s at the usual interval. */
+export const METRICS_EVERY_MS = 1_500
 export const METRICS_TIMEOUT_MS = 3_000
 /** Of the wanted metrics; etcd 3.4 has about 80. */
 export const METRIC_LINES_MAX = 2_000

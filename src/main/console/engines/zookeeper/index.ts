@@ -4,6 +4,7 @@ import { orAfter } from '../../time/or-after'
 import type { Answer } from '../engine'
 import type { Line } from '../line'
 import type { KnownMember } from '../membership'
+import { everyFewRounds } from '../paced'
 import { timed } from '../said'
 import { driverOf, type Session } from '../session'
 import { noRights, tooOld, TroubleError } from '../trouble'
@@ -13,7 +14,7 @@ import { answerOf, COUNTERS, notServing, type Told } from './observation'
 import { configurationOf, isNotServing, isRefused, monitorOf, statusOf, type Configuration, type Status } from './words'
 
 /** `mntr` has 500 lines. */
-const MONITOR_INTERVAL_MS = 2_000
+const MONITOR_INTERVAL_MS = 1_500
 const REFUSED_RETRY_MS = 60_000
 /** A new session needs the leader. A server that has told its configuration before does not seem to hang because its leader does. */
 const SESSION_PATIENCE_MS = 500
@@ -23,7 +24,9 @@ class ServerSession implements Session {
   readonly #line: Line
   readonly #refusedAtMs = new Map<string, number>()
   #monitored: Pick<Told, 'figures' | 'rates'> & { readonly atMs: number } = { figures: new Map(), rates: new Map(), atMs: -Infinity }
+  readonly #isMonitorDue = everyFewRounds()
   #client: Client | null = null
+  #mode: Status['mode'] | null = null
   #reading: Promise<Configuration> | null = null
   #lastRead: Configuration | null = null
 
@@ -70,7 +73,9 @@ class ServerSession implements Session {
 
   async #monitor(status: Status): Promise<void> {
     const [before, atMs] = [this.#monitored, performance.now()]
-    if (atMs - before.atMs < MONITOR_INTERVAL_MS) return
+    const isSameRole = status.mode === this.#mode
+    this.#mode = status.mode
+    if ((!this.#isMonitorDue() || atMs - before.atMs < MONITOR_INTERVAL_MS) && isSameRole) return
     const figures = new Map([...monitorOf(await this.#sayIfAllowed('mntr')), ...status.figures])
     const rates = COUNTERS.map((name) => [name, Math.round(((figures.get(name) ?? NaN) - (before.figures.get(name) ?? NaN)) * 1_000 / (atMs - before.atMs))] as const)
     // Counters begin again after each election.
