@@ -41,7 +41,7 @@ import { createQuestionDesk, type QuestionDesk } from './questions'
 import { createRegistry, oldRecordsSchema, registrySchema, type Registry } from './registry'
 import { Sandbox } from './sandbox'
 import { createSandboxCluster, loadHandlers, sandboxHandlers, startTelling, type SandboxHandlersOptions } from './sandbox-handlers'
-import { createNotices, createSettings, Updates, type Notices, type SettingsStore } from './system'
+import { createNotices, createSettings, holdYoungHeap, Updates, type Notices, type SettingsStore } from './system'
 import { systemHandlers } from './system-handlers'
 import { createTopic } from './topic'
 import { inZones, UsedHosts } from './used-hosts'
@@ -153,7 +153,7 @@ export class ConsoleService {
       viewOf: this.live.toldView, recorded: (query) => this.recorder.series(query),
     })
     this.usedHosts = this.openUsedHosts()
-    this.sleep = watchForSleep({ nowMs, onBeat: () => { this.recorder.health.tick(); this.live.tick() }, onGap: (fromMs, toMs) => this.slept(fromMs, toMs) })
+    this.sleep = watchForSleep({ nowMs, onBeat: () => { this.recorder.health.tick(); this.live.tick(); holdYoungHeap() }, onGap: (fromMs, toMs) => this.slept(fromMs, toMs) })
     this.roaming = followNetworks(this.hosts, this.usedHosts)
     this.handlers = this.assemble()
     log.info(`The console keeps its data in ${directory.path}.`)
