@@ -45,10 +45,10 @@ export interface SecretTexts {
   readonly key: string | null
 }
 
-/** A key given as a path is no secret; the text of a key is. */
+/** An empty password and the path of a key are no secrets; the text of a key is. */
 export function secretsOf(target: Target): SecretTexts {
   const key = target.tls?.key ?? null
-  return { password: target.auth?.password ?? null, secondPassword: target.auth?.secondPassword ?? null, key: key !== null && isPemText(key) ? key : null }
+  return { password: target.auth?.password || null, secondPassword: target.auth?.secondPassword ?? null, key: key !== null && isPemText(key) ? key : null }
 }
 
 export function withoutSecrets(target: Target): Target {
@@ -64,7 +64,7 @@ export function withSecrets(target: Target, secrets: SecretTexts): Target {
   return {
     ...target,
     tls: target.tls === null || secrets.key === null ? target.tls : { ...target.tls, key: secrets.key },
-    auth: target.auth === null || secrets.password === null ? target.auth : { ...target.auth, password: secrets.password, ...(secrets.secondPassword !== null && { secondPassword: secrets.secondPassword }) },
+    auth: target.auth && { ...target.auth, password: secrets.password ?? target.auth.password, ...(secrets.secondPassword !== null && { secondPassword: secrets.secondPassword }) },
   }
 }
 
