@@ -3,6 +3,8 @@
 /** A member spends at most a tenth of its time on the page. */
 const REST_FOR_EACH_MS = 9
 const REST_MS_MAX = 60_000
+/** A reading hangs if it takes this long, and this many times as long as the last one. */
+const HANGS_AFTER = { ms: 10_000, times: 3 } as const
 
 const FEW = { rounds: 4, msMax: 15_000 } as const
 
@@ -36,6 +38,7 @@ export class Paced<Value> {
   readonly #read: () => Promise<Value>
   readonly #restMsMin: () => number
   #dueAtMs = 0
+  #askedAtMs = 0
   #tookMs = Infinity
   #isHurried = false
 
@@ -48,6 +51,11 @@ export class Paced<Value> {
   /** No reading has ended yet. */
   get isNew(): boolean {
     return this.latest === null && this.failure === null
+  }
+
+  /** The reading that is under way is overdue, so the last one may no longer be true. */
+  get hangs(): boolean {
+    return this.reading !== null && performance.now() - this.#askedAtMs > Math.max(HANGS_AFTER.ms, HANGS_AFTER.times * this.#tookMs)
   }
 
   /** The last reading, unless it began longer ago than this. */
@@ -65,6 +73,7 @@ export class Paced<Value> {
     const askedAtMs = performance.now()
     if (this.reading !== null || (askedAtMs < this.#dueAtMs && !this.#isHurried)) return
     this.#isHurried = false
+    this.#askedAtMs = askedAtMs
     this.reading = this.#read().then(
       (value) => { [this.latest, this.failure] = [{ value, askedAtMs }, null] },
       (error: unknown) => { this.failure = error instanceof Error ? error : new Error(String(error)) },

@@ -14,6 +14,8 @@ import type { Reader } from './understand'
 
 const SCRIPT_TIMEOUT_MS = 30_000
 const OUTPUT_CHARACTERS_MAX = 1024 * 1024
+/** The script cuts as much. They hold also for a host that answers something else: patterns take long on long texts. */
+const [COMMAND_CHARACTERS_MAX, LINE_CHARACTERS_MAX, LINES_MAX] = [16_000, 300, 40]
 const PROCESSES_MAX = 32
 /** Ports of one process that are tried. */
 const PORTS_MAX = 6
@@ -25,7 +27,7 @@ const HERE = '127.0.0.1'
  */
 export const surveyScript = (traces: readonly Traces[], mark: string): string => String.raw`exec 2>/dev/null </dev/null
 LC_ALL=C; export LC_ALL
-settings() { [ -f "$1" ] || return 0; printf 'file %s\n' "$1"; grep -iE '^[^#]*(port|listen)' "$1" | head -n 40 | cut -c 1-300 | sed 's/^/line /'; }
+settings() { [ -f "$1" ] || return 0; printf 'file %s\n' "$1"; grep -iE '^[^#]*(port|listen)' "$1" | head -n ${LINES_MAX} | cut -c 1-${LINE_CHARACTERS_MAX} | sed 's/^/line /'; }
 echo; echo ${mark}
 for p in /proc/[0-9]*; do
   read -r name <"$p/comm" || continue
@@ -34,7 +36,7 @@ for p in /proc/[0-9]*; do
   while read -r key value rest; do case $key in PPid:) parent=$value ;; Uid:) uid=$value; break ;; esac; done <"$p/status"
   read -r above <"/proc/$parent/comm"
   [ "$above" = "$name" ] && continue
-  words=$(tr '\000\n' '  ' <"$p/cmdline" | cut -c 1-16000)
+  words=$(tr '\000\n' '  ' <"$p/cmdline" | cut -c 1-${COMMAND_CHARACTERS_MAX})
   printf 'process %s %s %s\n' "$uid" "$name" "$words"
   ls -l "$p/fd" | sed -n 's/.*socket:\[\([0-9]*\)\]$/socket \1/p' | head -n 2000
   set -f
@@ -67,11 +69,11 @@ export function seenIn(output: string): Seen {
     const [uid = '', name = '', ...command] = words
     const listens = /^listens +\d+: ([0-9A-F]{8}|[0-9A-F]{32}):([0-9A-F]{4}) \S+ 0A \S+ \S+ \S+ +(\d+) +\d+ (\d+)/.exec(line)
     const file = files.at(-1)
-    if (kind === 'process') seen.processes.push({ uid, name, command: command.join(' '), sockets: [], files: files = [] })
+    if (kind === 'process') seen.processes.push({ uid, name, command: command.join(' ').slice(0, COMMAND_CHARACTERS_MAX), sockets: [], files: files = [] })
     else if (kind === 'socket') seen.processes.at(-1)?.sockets.push(words.join(''))
     else if (kind === 'usual') files = seen.files
     else if (kind === 'file') files.push({ path: words.join(' '), text: '' })
-    else if (kind === 'line' && file) file.text += `${words.join(' ')}\n`
+    else if (kind === 'line' && file && file.text.split('\n').length <= LINES_MAX) file.text += `${words.join(' ').slice(0, LINE_CHARACTERS_MAX)}\n`
     else if (listens) seen.listeners.push({ host: hostOf(listens[1] ?? ''), port: Number.parseInt(listens[2] ?? '', 16), uid: listens[3] ?? '', socket: listens[4] ?? '' })
   }
   return seen

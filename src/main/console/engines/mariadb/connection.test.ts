@@ -49,3 +49,9 @@ test('a malformed packet that nobody asked for ends only the connection', async 
   const { ask } = await memberSaying(HELLO, Buffer.concat([packet(2, '\0\0\0\x02\0\0\0'), packet(0, '\xff')]))
   expect(await ask()).toMatchObject({ trouble: { code: 'bad-answer' } })
 })
+
+test('an answer of many columns and many empty rows is cut short', async () => {
+  const parts = ['\xc8', ...Array<string>(200).fill('\x03def\0\0\0\x01c\0\x0c\x21\0\x10\0\0\0\xfd\0\0\0\0\0'), '\xfe\0\0\x02\0', ...Array<string>(1_000).fill('\0'), '\xfe\0\0\x02\0']
+  const { ask } = await memberSaying(HELLO, packet(2, '\0\0\0\x02\0\0\0'), Buffer.concat(parts.map((each, at) => packet((at + 1) % 256, each))))
+  expect(await ask()).toMatchObject({ trouble: { message: expect.stringContaining('too many packets') as string } })
+})

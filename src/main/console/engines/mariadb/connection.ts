@@ -38,6 +38,9 @@ function refusalOf({ endpoint, access }: Line, { code, errno }: Refusal): Troubl
 const refusing = () => () => Promise.reject(new Error('refused'))
 const PLUGINS = { mysql_clear_password: refusing, sha256_password: refusing, caching_sha2_password: refusing }
 
+/** For the login, or for one question. mysql2 keeps each row, and prints a warning for each packet that is out of order. */
+const PACKETS_MAX = 500
+
 /** The parts of a connection of mysql2 through which bytes arrive. */
 interface Inner {
   stream: Socket
@@ -52,6 +55,7 @@ export class Client {
   /** What has broken the connection; null while it stands. */
   #broken: Error | null = null
   #reject: (error: Error) => void = () => undefined
+  #packets = 0
 
   constructor(line: Line) {
     this.#line = line
@@ -81,6 +85,7 @@ export class Client {
   #wait(begin: (done: (error: Refusal | null, value?: unknown) => void) => unknown): Promise<unknown> {
     return new Promise((resolve, reject) => {
       this.#reject = reject
+      this.#packets = 0
       if (this.#broken !== null) reject(this.#broken)
       else begin((error, value) => { if (error?.message === undefined) resolve(value); else reject(this.#told(error)) })
     })
@@ -102,7 +107,8 @@ export class Client {
     const handle = inner.handlePacket.bind(inner)
     inner.handlePacket = (packet) => {
       try {
-        handle(packet)
+        if ((this.#packets += 1) <= PACKETS_MAX) handle(packet)
+        else if (this.#broken === null) this.#break(new Error('it sends too many packets'))
       } catch {
         this.#break(new Error('a packet is malformed'))
       }

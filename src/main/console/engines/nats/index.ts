@@ -1,8 +1,8 @@
 /** One server. VARZ tells that it lives. JSZ grows with the streams and consumers, so it is read in the background. */
-import * as v from 'valibot'
 import { unknown, type Reading } from '../../../../core/observation'
 import { orAfter } from '../../time/or-after'
 import type { Answer } from '../engine'
+import { fitted } from '../json'
 import { KeptGroups } from '../kept-groups'
 import { MEMBERS_MAX } from '../limits'
 import type { Line } from '../line'
@@ -40,7 +40,7 @@ class ServerSession implements Session {
   readonly #line: Line
   readonly #kept = new KeptGroups()
   readonly #startedAtMs = performance.now()
-  readonly #jsz = new Paced(async () => v.parse(jszSchema, await this.#source?.ask('JSZ')))
+  readonly #jsz = new Paced(async () => fitted(jszSchema, await this.#source?.ask('JSZ')))
   #source: Source | null = null
   #derived: { readonly jsz: Jsz; readonly names: string; readonly streaming: Streaming } | null = null
   /** The count of slow consumers before its latest rises, and after them. */
@@ -54,11 +54,12 @@ class ServerSession implements Session {
     const [line, endMs] = [this.#line, performance.now() + ROUND_MS]
     const source = (this.#source ??= await sourceAt(line))
     const asked = await timed(() => source.ask('VARZ'))
-    const varz = this.#admitted(v.parse(varzSchema, asked.value))
+    const varz = this.#admitted(fitted(varzSchema, asked.value))
     await orAfter(this.#jsz.refresh(), endMs - performance.now(), undefined)
     if (this.#jsz.failure !== null) throw this.#jsz.failure
     const self = varz.server_name ?? varz.server_id
-    const jsz = this.#jsz.within(FRESH_MS)?.value
+    // JetStream can hang, as on a dead disk, while VARZ is answered.
+    const jsz = this.#jsz.hangs ? undefined : this.#jsz.within(FRESH_MS)?.value
     const { groups = [], readings = [], isAway = new Map<string, boolean>() } = jsz === undefined ? {} : this.#streamingOf(jsz, self, known)
     const found = new Set(known.flatMap(({ name, addresses }) => (addresses.length > 0 ? [name] : [])))
     const lacksOne = found.size <= varz.remotes || [...isAway.keys()].some((name) => !found.has(name))

@@ -78,3 +78,23 @@ test('a port that asks for TLS gets no password in plain text', async () => {
   expect(await (await askerOf(clientPort(telling(), { tls_required: true }, heard), USER)).ask()).toMatchObject({ trouble: { code: 'tls-failed' } })
   expect(heard.join()).not.toContain(USER.password)
 })
+
+test('pings that come together get one answer', async () => {
+  const heard: string[] = []
+  const server = clientPort(telling(), {}, heard).on('connection', (socket) => socket.write('PING\r\n'.repeat(5_000)))
+  expect(await (await askerOf(server, USER)).ask()).toMatchObject({ ok: true })
+  expect(heard.filter((line) => line === 'PONG').length).toBeLessThan(1_000)
+})
+
+test('a server whose JetStream hangs does not go on telling its last groups', async () => {
+  const state = { hangs: false, aheadMs: 0 }
+  const now = performance.now.bind(performance)
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + state.aheadMs)
+  onTestFinished(() => clock.mockRestore())
+  const { ask } = await askerOf(clientPort((page, inbox) => (page === 'JSZ' && state.hangs ? '' : telling()(page, inbox))), USER)
+  await vi.waitFor(async () => expect(await ask()).toMatchObject({ answer: { said: { groups: GROUPS } } }), PATIENCE_MS)
+  state.hangs = true
+  await ask()
+  state.aheadMs = 30_000
+  await vi.waitFor(async () => expect(await ask()).toMatchObject({ answer: { said: { groups: [], readings: [{ rule: 'nats.streams-unread' }] } } }), PATIENCE_MS / 2)
+})

@@ -1,7 +1,7 @@
 /** Where a server tells its VARZ and JSZ: at the client port to a user of the system account, or at the monitoring port to anybody. */
 import * as v from 'valibot'
-import { parseExactJson } from '../../../../core/base'
 import { orAfter } from '../../time/or-after'
+import { jsonOf } from '../json'
 import { ABANDON_AFTER_MS } from '../limits'
 import type { Line } from '../line'
 import { plainToTls, trouble, TroubleError, wrongEngine, type Trouble } from '../trouble'
@@ -30,12 +30,6 @@ const DOUBT_MS = 2_000
 const [USUAL_PORT, USUAL_DISTANCE, PORT_MAX] = [8222, 4_000, 65_535]
 
 const replySchema = v.object({ data: v.optional(v.unknown()), error: v.optional(v.object({ description: v.string() })) })
-
-function jsonOf(text: string): unknown {
-  const value = parseExactJson(text)
-  if (value === undefined) throw new Error('it is no JSON')
-  return value
-}
 
 function monitoringAt(line: Line, port: number): Source {
   const readers = { VARZ: line.pages({ port }), JSZ: line.pages({ port, bytesMax: PAGE_BYTES_MAX }) }

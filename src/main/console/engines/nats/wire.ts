@@ -25,6 +25,8 @@ export class Wire {
   /** The message whose payload comes next. One with headers only says that nobody listens. */
   #message: { readonly subject: string; readonly bytes: number; readonly hasHeaders: boolean } | null = null
   #requests = 0
+  /** One answer does for all pings that came together. Else a server that reads nothing could pile up millions of answers here. */
+  #owesPong = false
 
   constructor(line: Line) {
     this.#line = line
@@ -104,6 +106,8 @@ export class Wire {
       else this.#settle(message.subject, message.hasHeaders ? null : text)
     }
     if (this.#message === null && rest.length > CONTROL_LINE_BYTES_MAX) this.#fail(new TroubleError(tooLarge(this.#line.endpoint, CONTROL_LINE_BYTES_MAX)))
+    if (this.#owesPong) this.#socket.write(`PONG${END}`)
+    this.#owesPong = false
     this.#parts = [rest]
     this.#bytes = rest.length
   }
@@ -114,7 +118,7 @@ export class Wire {
     if (Number(bytes) > answerBytesMax) this.#fail(new TroubleError(tooLarge(endpoint, answerBytesMax)))
     else if (subject !== undefined) this.#message = { subject, bytes: Number(bytes), hasHeaders: headers === 'H' }
     else if (control.startsWith('INFO ')) this.#settle('INFO', control.slice('INFO '.length))
-    else if (control === 'PING') this.#socket.write(`PONG${END}`)
+    else if (control === 'PING') this.#owesPong = true
     else if (control === 'PONG') this.#settle('PONG', '')
     else if (control.startsWith("-ERR 'Permissions Violation")) for (const key of this.#waiting.keys()) this.#settle(key, null)
     else if (/^-ERR '(Authorization Violation|.*Authentication (Expired|Revoked))/.test(control)) this.#fail(new TroubleError(wrongPassword(endpoint, access.auth)))

@@ -1,6 +1,6 @@
 /** The pages of Patroni's REST API, as far as they are used. Pure. */
 import * as v from 'valibot'
-import { parseExactJson } from '../../../../core/base'
+import { fitted, jsonOf } from '../json'
 import { MEMBERS_MAX } from '../limits'
 import { endpointAt } from '../membership'
 
@@ -55,11 +55,7 @@ export type Listed = Cluster['members'][number]
 const settingsSchema = v.object({ loop_wait: v.optional(written, ''), synchronous_mode: switched, synchronous_mode_strict: switched })
 export type Settings = v.InferOutput<typeof settingsSchema>
 
-const reader = <Schema extends v.GenericSchema>(schema: Schema) => (page: string): v.InferOutput<Schema> => {
-  const json = parseExactJson(page)
-  if (json === undefined) throw new Error('it is no whole JSON')
-  return v.parse(schema, json)
-}
+const reader = <Schema extends v.GenericSchema>(schema: Schema) => (page: string): v.InferOutput<Schema> => fitted(schema, jsonOf(page))
 export const [ownOf, clusterOf, settingsOf] = [reader(ownSchema), reader(clusterSchema), reader(settingsSchema)]
 
 /** The word for the holder of the lock differs by version, and in a standby cluster. */

@@ -10,6 +10,8 @@ import { ASK_FOR_TLS, POSTGRES, USUAL } from './description'
 /** The server gives up a question after this time, so that none stays behind when Quorate has given up. */
 const STATEMENT_TIMEOUT_MS = 10_000
 const MESSAGE_CHARACTERS_MAX = 200
+/** For the login, or for one question. A few bytes of a message can make `pg` copy all that it has received. */
+const MESSAGES_MAX = 100
 
 /** A standing socket in the shape that `pg` dials. `pg` throws inside its listeners at bytes that make no sense: here that ends only the connection. */
 class Dialled extends Duplex {
@@ -18,7 +20,7 @@ class Dialled extends Duplex {
   constructor(socket: Socket) {
     super()
     this.#socket = socket
-    socket.on('data', (part) => this.push(part)).on('error', (error) => this.destroy(error)).on('close', () => this.destroy())
+    socket.on('data', (part) => this.destroyed || this.push(part)).on('error', (error) => this.destroy(error)).on('close', () => this.destroy())
     this.on('error', () => undefined)
   }
 
@@ -74,8 +76,14 @@ export const lacksMonitor = (line: Line): Trouble => noRights(line.endpoint, 'th
 const wantsCleartext = ({ endpoint }: Line): Trouble => trouble('auth-failed', 'auth-failed', 'auth', `${endpoint} asks for the password in clear text, and has not proved who it is.`,
   `Use scram-sha-256 in pg_hba.conf, or ${addressOf(POSTGRES, endpoint, true)}. To send it anyway, add cleartext=allow.`)
 
+export interface Connection {
+  /** The rows, each a list of its values. */
+  query(text: string): Promise<unknown>
+  close(): void
+}
+
 /** `pg` fills each setting that is left out or empty from PG* variables, and a missing password from ~/.pgpass. So all are given. */
-export async function connectOn(line: Line): Promise<pg.Client> {
+export async function connectOn(line: Line): Promise<Connection> {
   const { auth, tls, options } = line.access
   const stream = new Dialled(await socketOn(line))
   const settings = {
@@ -89,8 +97,20 @@ export async function connectOn(line: Line): Promise<pg.Client> {
   if ((tls === null || tls.verify === 'none') && options?.['cleartext'] !== 'allow') {
     client.connection.on('authenticationCleartextPassword', () => { throw new TroubleError(wantsCleartext(line)) })
   }
+  let [messages, challenges] = [0, 0]
+  client.connection.on('message', ({ name }: { readonly name: string }) => {
+    // Each challenge takes up to 100,000 rounds of hashing, in the threads that also read files and look up names.
+    if (name === 'authenticationSASLContinue' && (challenges += 1) > 1) throw new Error('it repeats its challenge')
+    if ((messages += 1) > MESSAGES_MAX) throw new Error('it sends too many messages')
+  })
   await client.connect()
-  return client
+  return {
+    query: async (text) => {
+      messages = 0
+      return (await client.query({ text, rowMode: 'array' })).rows
+    },
+    close: () => { client.end().catch(() => undefined) },
+  }
 }
 
 function notAdmitted(line: Line, said: string): Trouble {

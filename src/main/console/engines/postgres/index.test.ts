@@ -53,3 +53,11 @@ test('a version before 12 is too old', async () => {
 test('a clock that is an hour ahead is measured', async () => {
   expect((await asked(answering(150_020, 3_600_000))).outcome).toMatchObject({ answer: { said: { vitals: { 'clock-offset-ms': expect.closeTo(3_600_000, -6) as number } } } })
 })
+
+test('rows that each claim all bytes behind them, and challenges without end, are cut short', async () => {
+  const rows = [...row('').slice(0, 1), ...Array<Buffer>(500).fill(message('D', int(1, 2), int(2 ** 31 - 1))), ...row('').slice(2)]
+  expect((await asked((_text, count) => (count === 0 ? ADMITTED : rows))).outcome).toMatchObject({ trouble: { message: expect.stringContaining('too many messages') as string } })
+  const challenge = (text: string): Buffer => message('R', int(11), `r=${text.split('r=').at(-1) ?? ''}x,s=c2FsdA==,i=4096`)
+  const { outcome } = await asked((text, count) => (count === 0 ? [message('R', int(10), 'SCRAM-SHA-256\0\0')] : [challenge(text), challenge(text)]))
+  expect(outcome).toMatchObject({ trouble: { message: expect.stringContaining('repeats its challenge') as string } })
+})

@@ -1,15 +1,15 @@
 /** What speaks to servers of PostgreSQL: one connection to each, and two questions in a round. */
-import type pg from 'pg'
 import * as v from 'valibot'
 import { unknown, type Measured } from '../../../../core/observation'
 import type { Answer } from '../engine'
+import { fitted, jsonOf } from '../json'
 import { HINT_RETRY_MS } from '../limits'
 import type { Line } from '../line'
 import { endpointAt, type KnownMember } from '../membership'
 import { clockOffsetMs, timed } from '../said'
 import { driverOf, type Session } from '../session'
 import { tooOld, TroubleError } from '../trouble'
-import { connectOn, lacksMonitor, refusalOf } from './connection'
+import { connectOn, lacksMonitor, refusalOf, type Connection } from './connection'
 import { POSTGRES } from './description'
 import { isOwnHost } from './identity'
 import { neighboursOf } from './neighbours'
@@ -21,12 +21,11 @@ const OLDEST = { name: '12', number: 120_000 }
 const SIZE_EVERY_MS = 60_000
 const SIZE_TIMEOUT_MS = 400
 
-async function ask<Schema extends v.GenericSchema>(client: pg.Client, text: string, schema: Schema): Promise<v.InferOutput<Schema>> {
-  const { rows } = await client.query({ text, rowMode: 'array' })
-  return v.parse(schema, JSON.parse(v.parse(v.tuple([v.tuple([v.string()])]), rows)[0][0]))
+async function ask<Schema extends v.GenericSchema>(client: Connection, text: string, schema: Schema): Promise<v.InferOutput<Schema>> {
+  return fitted(schema, jsonOf(fitted(v.tuple([v.tuple([v.string()])]), await client.query(text))[0][0]))
 }
 
-async function sizeOf(client: pg.Client): Promise<Measured<bigint>> {
+async function sizeOf(client: Connection): Promise<Measured<bigint>> {
   await client.query(`set statement_timeout = ${SIZE_TIMEOUT_MS}`)
   const bytes = await ask(client, SIZE, sizeSchema).catch(() => unknown('not-measured'))
   await client.query('reset statement_timeout')
@@ -40,7 +39,7 @@ function keptFor<Value>(everyMs: number): (find: () => Promise<Value>) => Promis
 }
 
 function open(line: Line): Session {
-  let standing: { readonly client: pg.Client; readonly version: string } | null = null
+  let standing: { readonly client: Connection; readonly version: string } | null = null
   const [size, neighbours] = [keptFor<Measured<bigint>>(SIZE_EVERY_MS), keptFor<number[]>(HINT_RETRY_MS)]
 
   async function greet(): Promise<NonNullable<typeof standing>> {
@@ -67,7 +66,7 @@ function open(line: Line): Session {
       const refusal = refusalOf(line, error)
       throw refusal === null ? error : new TroubleError(refusal)
     }),
-    close: () => { standing?.client.end().catch(() => undefined) },
+    close: () => { standing?.client.close() },
   }
 }
 

@@ -23,7 +23,7 @@ const name = v.pipe(v.string(), v.maxLength(NAME_CHARACTERS_MAX))
 const nodeName = v.pipe(name, v.nonEmpty())
 const fewOf = <Item extends v.GenericSchema>(item: Item, countMax = MEMBERS_MAX) => v.pipe(v.array(item), v.maxLength(countMax))
 /** A node that is down, or has just started, tells no figures or words in their place. */
-const figure = v.fallback(v.optional(v.pipe(v.number(), v.finite(), v.minValue(0))), undefined)
+const figure = v.fallback(v.optional(v.pipe(v.union([v.number(), v.bigint()]), v.toNumber(), v.finite(), v.minValue(0))), undefined)
 
 const node = v.object({
   name: nodeName, running: v.boolean(), partitions: v.optional(fewOf(name), []),

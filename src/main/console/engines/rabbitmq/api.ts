@@ -1,6 +1,6 @@
 /** The management port of one node, and what its refusals mean. */
-import * as v from 'valibot'
 import type { Page, PageReader } from '../http'
+import { fitted, jsonOf } from '../json'
 import type { Line } from '../line'
 import { noRights, plainToTls, refused, tooOld, trouble, TroubleError, wrongEngine, wrongPassword, type Trouble } from '../trouble'
 import { PATHS, SCHEMAS, type Told } from './answers'
@@ -31,7 +31,7 @@ export class Api {
       throw new TroubleError({ ...rest, hint: `${hint} With pause_minority, a node that lacks a majority closes this port too.` })
     })
     // A health check that fails answers 503.
-    if (page.status === 200 || (name === 'alarms' && page.status === 503)) return { ...page, told: v.parse(SCHEMAS[name], JSON.parse(page.text)) }
+    if (page.status === 200 || (name === 'alarms' && page.status === 503)) return { ...page, told: fitted(SCHEMAS[name], jsonOf(page.text)) }
     throw page.status >= 500 ? new Error(`status ${page.status} for the ${name}`) : new TroubleError(this.#refusalOf(page))
   }
 

@@ -53,6 +53,7 @@ test.each([
   ['-DENIED Redis is running in protected mode\r\n', 'is in protected mode'],
   ['*30000000\r\n'.repeat(1_000), 'announces too long a list'],
   ['*9999\r\n'.repeat(1_000), 'announces too long a list'],
+  ['*1\r\n'.repeat(100_000) + ':1\r\n', 'cannot be read'],
   ['*zzzzzz\r\n', 'does not follow the protocol'],
   ['%30000000\r\n', 'does not follow the protocol'],
   ['HTTP/1.1 400 Bad Request\r\n\r\n', 'does not follow the protocol'],
