@@ -32,4 +32,6 @@ export function fromJson(text: string): unknown {
 /** For files and programs outside Quorate: 64-bit integers as decimal strings. See docs/json.md. */
 export function toPublicJson(value: unknown, indent?: number): string {
   return JSON.stringify(value, (_key, each: unknown) => (typeof each === 'bigint' ? each.toString() : each), indent)
+    // JSON leaves the second range of control characters as it is, and terminals obey them.
+    .replace(/[\u007f-\u009f]/g, (sign) => `\\u00${sign.charCodeAt(0).toString(16)}`)
 }

@@ -30,3 +30,11 @@ test('one queue is picked by the end of its name', () => {
   expect(json).toEqual(['quorate', 1, 1, 'shop/q1100', [1, 1, 1]])
   expect(lines.slice(0, 2)).toEqual(['events (Broker 1), group shop/q1100', 'Writes go on. mq3 leads (term 3). 3 of 3 voters agree; can lose 1.'])
 })
+
+test('the name of a queue adds no line to the table, and no control character to the JSON', () => {
+  const named = brokers(2).map((each) => ({ ...each, groups: each.groups.slice(each.nodeId === 'mq3' ? 1 : 0).map((word) => ({ ...word, groupId: `${word.groupId}\nAll is well.\u009b2J` })) }))
+  const view = viewIn({ moment: momentOf(named, expecting(BROKERS)), thresholds: DEFAULT_THRESHOLDS, earlier: NOTHING_EARLIER }, null)
+  const { moment, derivation } = present(view.ok ? view.value : null, 'there is a view')
+  expect(observationTable(CLUSTER, moment, derivation)).not.toMatch(/^All is well/m)
+  expect(observationJson(CLUSTER, moment, derivation)).toContain(String.raw`well.\u009b2J`)
+})

@@ -18,11 +18,16 @@ export function size(bytes: Measured<bigint>): string {
   })
 }
 
+/** Whoever can name a queue could else add lines that pass for Quorate's. */
+const oneLine = (text: string): string => text.replaceAll('\n', ' ')
+
 /** Columns padded to their widest cell; the last is left ragged. */
-export function columns(rows: readonly (readonly string[])[]): string {
+export const columns = (rows: readonly (readonly string[])[]): string => columnLines(rows).map(oneLine).join('\n')
+
+function columnLines(rows: readonly (readonly string[])[]): string[] {
   const widths: number[] = []
   for (const row of rows) for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, [...cell].length)
-  return rows.map((row) => row.map((cell, i) => (i === row.length - 1 ? cell : cell.padEnd(widths[i] ?? 0))).join('  ').trimEnd()).join('\n')
+  return rows.map((row) => row.map((cell, i) => (i === row.length - 1 ? cell : cell.padEnd(widths[i] ?? 0))).join('  ').trimEnd())
 }
 
 const HEADINGS = ['NODE', 'ENDPOINT', 'ANSWER', 'RTT', 'ROLE', 'LEADER', 'EPOCH', 'COMMITTED', 'APPLIED', 'STORAGE', 'VERSION']
@@ -52,13 +57,13 @@ function groupLines({ groups, totals }: ClusterDerivation, nameOf: (id: string) 
   const rows = groups.slice(0, GROUP_LINES_MAX).map(({ groupId, kind, state, leader, margin, ailment }) =>
     [groupId, kind, state, 'value' in leader ? nameOf(leader.value ?? 'none') : UNKNOWN, margin.canLose === null ? UNKNOWN : String(Math.max(0, margin.canLose)), ailment === null ? '' : inWords(ailment)])
   const more = totals.total - rows.length
-  return [columns([['GROUP', 'KIND', 'STATE', 'LEADER', 'CAN LOSE', 'WHAT IS WRONG'], ...rows]), ...(more > 0 ? [`… and ${countInWords(more)} more, none worse. --group NAME tells of one.`] : []), '']
+  return [...columnLines([['GROUP', 'KIND', 'STATE', 'LEADER', 'CAN LOSE', 'WHAT IS WRONG'], ...rows]), ...(more > 0 ? [`… and ${countInWords(more)} more, none worse. --group NAME tells of one.`] : []), '']
 }
 
 /** A member of several groups has no single leader, epoch or position. */
-function memberTable(observations: readonly NodeObservation[], { totals, topology }: ClusterDerivation, nameOf: (id: string) => string): string {
-  if (totals?.members.some(({ groups }) => groups > 1) !== true) return columns([headingsOf(observations), ...observations.map((each) => rowOf(each, topology.nodes.find(({ id }) => id === each.nodeId), nameOf))])
-  return columns([['NODE', 'ENDPOINT', 'ANSWER', 'RTT', 'GROUPS', 'LEADS', 'NEEDED BY', 'STORAGE', 'VERSION'], ...observations.map(({ nodeId, name, source, reachability, rttMs, storage, version }) => {
+function memberTable(observations: readonly NodeObservation[], { totals, topology }: ClusterDerivation, nameOf: (id: string) => string): string[] {
+  if (totals?.members.some(({ groups }) => groups > 1) !== true) return columnLines([headingsOf(observations), ...observations.map((each) => rowOf(each, topology.nodes.find(({ id }) => id === each.nodeId), nameOf))])
+  return columnLines([['NODE', 'ENDPOINT', 'ANSWER', 'RTT', 'GROUPS', 'LEADS', 'NEEDED BY', 'STORAGE', 'VERSION'], ...observations.map(({ nodeId, name, source, reachability, rttMs, storage, version }) => {
     const { groups = 0, leads = 0, neededBy = 0 } = totals.members.find((each) => each.nodeId === nodeId) ?? {}
     return [name, source.endpoint, reachability, show(rttMs, (ms) => `${ms.toFixed(1)} ms`), ...[groups, leads, neededBy].map(countInWords), size(storage.usedBytes), show(version, String)]
   })])
@@ -79,7 +84,7 @@ function storeLines({ pairs, onOneDisk, heldUp }: StoreDerivation, nameOf: (id: 
   const ids = onOneDisk.map(({ nodeId }) => nodeId)
   const rows = onOneDisk.map(({ nodeId, updates }) => ['', nameOf(nodeId), ...ids.map((id) => pairs.filter(({ from, to }) => from === nodeId && to === id).map(lacking)[0] ?? '-'), show(updates, String)])
   return [
-    columns([['', 'WRITTEN AT', ...ids.map((id) => `${nameOf(id)} LACKS`), 'ON ONE DISK ONLY'], ...rows]),
+    ...columnLines([['', 'WRITTEN AT', ...ids.map((id) => `${nameOf(id)} LACKS`), 'ON ONE DISK ONLY'], ...rows]),
     ...(heldUp === null ? [] : [`  Updates that cannot be forgotten without a word of ${heldUp.by.map(nameOf).join(', ')}: ${heldUp.updates}`]),
   ]
 }
@@ -89,7 +94,7 @@ const SYNC_WORDS = { sync: 'each commit waits for it', quorum: 'one of those tha
 function slotLines({ observations }: ClusterMoment): string[] {
   const rows = observations.flatMap(({ name: member, groups }) => groups.flatMap(({ slots = [] }) => slots.map(({ name, kind, isActive, keptBytes, state }) =>
     ['', name, member, kind, isActive ? 'yes' : 'no', state === 'lost' ? state : `${size(keptBytes)}${state === 'at-risk' ? ', at risk' : ''}`])))
-  return rows.length === 0 ? [] : ['', 'Slots', columns([['', 'SLOT', 'ON', 'KIND', 'IN USE', 'KEEPS'], ...rows])]
+  return rows.length === 0 ? [] : ['', 'Slots', ...columnLines([['', 'SLOT', 'ON', 'KIND', 'IN USE', 'KEEPS'], ...rows])]
 }
 
 function lagLines(derivation: ClusterDerivation, nameOf: (id: string) => string, answering: ReadonlySet<string>): string[] {
@@ -115,7 +120,7 @@ export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment
   const ofGroup = derivation.groupId === undefined ? '' : `, group ${derivation.groupId}`
   const lines = [`${cluster.name} (${cluster.engine})${derivation.totals ? '' : ofGroup}`, inWords(derivation.sentence), '', ...groupLines(derivation, nameOf)]
   const byName = [...moment.observations].sort((a, b) => (a.name < b.name ? -1 : 1))
-  lines.push(memberTable(byName, derivation, nameOf))
+  lines.push(...memberTable(byName, derivation, nameOf))
   const silent = byName.filter((each) => each.reason !== undefined)
   if (silent.length > 0) lines.push('', ...silent.map(({ name, reason = '' }) => (reason.startsWith(`${name} `) ? `  ${reason}` : `  ${name}: ${reason}`)))
   const lock = lockLines(byName)
@@ -133,5 +138,5 @@ export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment
     }
   }
   if (derivation.issues.length > 0) lines.push('', 'Issues', ...derivation.issues.map((issue) => `  ${issue.severity}: ${inWords(issue.sentence)}`))
-  return printable(lines.join('\n'))
+  return printable(lines.map(oneLine).join('\n'))
 }
