@@ -71,13 +71,17 @@ function failureOf(reports: readonly EndpointReport[]): Failure<ReachCode> | nul
   return first === undefined ? null : { code: first.code, message: first.message, hint: first.hint }
 }
 
+/** A report has to fit into one message, also if each member has thousands of groups. */
+const GROUPS_TOLD_MAX = 10
+const inShort = (said: NodeObservation): NodeObservation => (said.groups.length > GROUPS_TOLD_MAX ? { ...said, groups: said.groups.slice(0, GROUPS_TOLD_MAX), hasMoreGroups: true } : said)
+
 function observationsOf(answered: readonly Answered[], atMs: number, path: 'direct' | 'ssh'): readonly NodeObservation[] {
   const idOf = ({ endpoint, answer }: Answered): string => answer.memberId ?? endpointId(endpoint)
   const first = answered.filter((one, at) => answered.findIndex((each) => idOf(each) === idOf(one)) === at)
   return first.map((each) => {
     const [{ endpoint, answer: { members, said } }, memberId] = [each, idOf(each)]
     const name = members?.find(({ id }) => id === memberId)?.name ?? ''
-    return { ...said, clusterId: 'probe', nodeId: memberId, name: name === '' ? memberId : name, atMs, source: { endpoint, path } }
+    return inShort({ ...said, clusterId: 'probe', nodeId: memberId, name: name === '' ? memberId : name, atMs, source: { endpoint, path } })
   })
 }
 
@@ -109,5 +113,5 @@ export async function withAllMembers(report: ProbeReport, engine: Engine, target
   if (cluster.membership.members.length === 0) return report
   const text = `${expected.length === 1 ? '1 member' : `${String(expected.length)} members`}: ${expected.map(({ name }) => name).join(', ')}.`
   const steps = report.steps.map((step) => (step.step === 'members' && step.ok ? { ...step, text } : step))
-  return { ...report, steps, membersFound: expected.map(({ id, name, endpoint }) => ({ id, name, endpoint })), observations }
+  return { ...report, steps, membersFound: expected.map(({ id, name, endpoint }) => ({ id, name, endpoint })), observations: observations.map(inShort) }
 }
