@@ -77,7 +77,7 @@ const hostText = v.pipe(v.string(), v.trim(), v.minLength(1), v.maxLength(1_024)
 const pem = v.pipe(v.string(), v.maxLength(256 * 1024))
 const password = v.pipe(v.string(), v.maxLength(4096))
 export const engineId = v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]{0,30}$/))
-export const endpointSchema = v.pipe(v.string(), v.trim(), v.regex(/^(\[[0-9a-fA-F:.%]+\]|[^\s:/@]+):\d{1,5}$/))
+export const endpointSchema = v.pipe(v.string(), v.trim(), v.regex(/^(\[[0-9a-fA-F:.%]+\]|[^\s:/@]+):\d{1,5}$/), v.check((each) => Number(each.slice(each.lastIndexOf(':') + 1)) < 2 ** 16))
 
 /** How to reach a cluster. Files are given as PEM text or as a path the console may read. */
 export const targetSchema = v.object({

@@ -1,4 +1,6 @@
 /** What was found on real clusters of Redis, members that are cut off, and bad days. */
+import { once } from 'node:events'
+import { createServer, type AddressInfo } from 'node:net'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { Target } from '../../../src/contract/engines'
 import { RedisCluster } from '../../integration/engines/support/redis-cluster'
@@ -121,6 +123,21 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     await watched.untilFiring('two-primaries')
     await redis.cli(sentinel, 'sentinel', 'debug', 'tilt-trigger', '1')
     await watched.untilFiring('redis.sentinel-tilt')
+  })
+
+  test('a client announces a false sentinel on another host, which gets no password', async () => {
+    const redis = closing(await RedisSentinel.start())
+    const [primary = '', sentinel = ''] = [redis.data[0], redis.sentinels[0]]
+    const heard: string[] = []
+    const stranger = createServer((socket) => socket.on('error', () => undefined).on('data', (part) => heard.push(String(part)) && socket.write('-NOAUTH Authentication required.\r\n')))
+    await once(stranger.listen(0, '127.0.0.2'), 'listening')
+    onTestFinished(() => void stranger.close())
+    const { port } = stranger.address() as AddressInfo
+    await redis.cli(primary, 'publish', '__sentinel__:hello', `127.0.0.2,${port},${'e'.repeat(40)},0,shop,127.0.0.1,${portOf(primary)},0`)
+    await redis.untilAll([sentinel], /127\.0\.0\.2/, 'sentinel', 'sentinels', 'shop')
+    const { stdout } = await runHere('observe', `redis://${sentinel}`, '--user', MONITOR.user, '--password-file', redis.file('password', MONITOR.password))
+    expect(stdout).toContain(`127.0.0.2:${port} asks for a password, and got none`)
+    expect(heard.join()).not.toContain(MONITOR.password)
   })
 
   test('sentinels that watch two primaries, with another password or with none', async () => {

@@ -23,6 +23,8 @@ export interface Answer {
   readonly members: readonly KnownMember[] | null
   /** Endpoints at which further members may answer. Each is tried, and shown only once a member of this cluster has answered there. */
   readonly hints?: readonly string[]
+  /** If the engine has hearsay: the endpoints among `members` and `hints` that no mere client can have made up. */
+  readonly vouchesFor?: readonly string[]
   /** Resolves once the member may have heard of further members, or a large page has come; in seconds at most. A first look waits for that, and asks again. */
   readonly moreToTell?: Promise<void>
   /** What runs there, if the name and version of the engine do not say enough, as in one of its modes. */
@@ -71,6 +73,8 @@ export interface Expected extends EngineDescription {
   atHand?(): Promise<{ readonly AT_HAND: AtHand }>
   /** No user gets in without a password. */
   readonly needsPassword?: true
+  /** Any client can make the members name an address. So passwords go only to hosts that are vouched for (`vouched.ts`). */
+  readonly hasHearsay?: true
   /** A connection begins in plain text, and the driver turns it into TLS. */
   readonly startsPlain?: true
   /** Members are asked at most this often, whatever the settings say. */

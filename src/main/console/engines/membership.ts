@@ -29,6 +29,8 @@ export interface Membership {
   readonly lists: Readonly<Record<string, readonly { readonly id: string; readonly voter: boolean }[]>>
   /** Members that a majority said are gone; the newest last. */
   readonly removed: readonly string[]
+  /** Hosts that may get the passwords beside those of `given`, if the engine has hearsay; the newest last. */
+  readonly vouched?: readonly string[]
 }
 
 /** Whom to ask, and where. `memberId` is null for an endpoint of the user's list that has not answered yet. */
@@ -112,7 +114,7 @@ function confirmedList(lists: Membership['lists']): List | null {
   for (const list of Object.values(lists)) {
     const voters = list.filter((each) => each.voter)
     const key = listKey(list)
-    const tellers = voters.filter((voter) => lists[voter.id] !== undefined && listKey(lists[voter.id] ?? []) === key)
+    const tellers = voters.filter((voter) => Object.hasOwn(lists, voter.id) && listKey(lists[voter.id] ?? []) === key)
     if (tellers.length > voters.length / 2) return list
   }
   return null
@@ -138,8 +140,9 @@ function withList(membership: Membership, teller: string, told: readonly KnownMe
   })
   const added = [...toldById.values()].filter((member) => !membership.members.some((each) => each.id === member.id))
   const all = [...kept, ...added]
-  const members = confirmedIds === null ? all : all.filter((member) => confirmedIds.has(member.id))
-  const gone = all.filter((member) => !members.includes(member)).map((member) => member.id)
+  const staying = confirmedIds === null ? all : all.filter((member) => confirmedIds.has(member.id))
+  const members = staying.slice(0, MEMBERS_MAX)
+  const gone = all.filter((member) => !staying.includes(member)).map((member) => member.id)
   const removed = [...membership.removed.filter((id) => confirmedIds?.has(id) !== true && !gone.includes(id)), ...gone].slice(-REMOVED_MAX)
   const present = new Set(members.map((member) => member.id))
   return {

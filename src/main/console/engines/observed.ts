@@ -1,14 +1,15 @@
 /** A cluster that others run: every member is asked on its own, and what each says is passed on as it arrives. */
-import * as v from 'valibot'
-import { endpointSchema, type Target } from '../../../contract/engines'
+import type { Target } from '../../../contract/engines'
 import { silentObservation, type ClusterMoment, type ExpectedMember, type NodeObservation } from '../../../core/observation'
+import { isDialable } from './admitted'
 import type { About, Answer, AskOutcome, Engine, Member } from './engine'
 import { DISCOVERY_ROUNDS_MAX, HINT_RETRY_MS, MEMBERS_MAX, OBSERVE_TIMEOUT_MS } from './limits'
 import { afterAnswer, afterEntrance, canonical, endpointId, expectedOf, knownIn, memberAt, newMembership, targetsOf, without, type Membership, type Place } from './membership'
 import type { TlsMaterial } from './pem'
 import type { Tunnels } from './ports'
 import { connectMember } from './through'
-import { trouble, type Trouble } from './trouble'
+import { notVouched, trouble, type Trouble } from './trouble'
+import { afterVouching, isVouched, provesMembers } from './vouched'
 
 export interface ObservedClusterOptions {
   readonly clusterId: string
@@ -28,7 +29,7 @@ export interface ObservedClusterOptions {
 
 export class ObservedCluster {
   readonly #options: ObservedClusterOptions
-  readonly #members = new Map<string, Member>()
+  readonly #members = new Map<string, Member & { readonly isTrusted: boolean }>()
   readonly #asking = new Map<string, Promise<NodeObservation>>()
   readonly #latest = new Map<string, NodeObservation>()
   /** By member: what its last answer told beside the observation. */
@@ -109,7 +110,7 @@ export class ObservedCluster {
     for (const endpoint of this.#hintTriedAtMs.keys()) if (!hinted.has(endpoint)) this.#hintTriedAtMs.delete(endpoint)
     const isNew = (endpoint: string): boolean => memberAt(knownIn(this.#membership), endpoint) === undefined && !this.#membership.given.map(canonical).includes(canonical(endpoint))
     const isDue = (endpoint: string): boolean => this.#asking.has(endpointId(endpoint)) || this.#options.nowMs() - (this.#hintTriedAtMs.get(endpoint) ?? -Infinity) >= HINT_RETRY_MS
-    return [...hinted].filter((endpoint) => isNew(endpoint) && isDue(endpoint) && v.is(endpointSchema, endpoint)).map((endpoint) => ({ nodeId: endpointId(endpoint), name: endpoint, endpoint, memberId: null }))
+    return [...hinted].filter((endpoint) => isNew(endpoint) && isDue(endpoint) && isDialable(endpoint)).map((endpoint) => ({ nodeId: endpointId(endpoint), name: endpoint, endpoint, memberId: null }))
   }
 
   #observe(target: Place): Promise<NodeObservation> {
@@ -146,7 +147,9 @@ export class ObservedCluster {
       return { ok: false, trouble: trouble('unreachable', 'unknown', 'dns', `${target.name} announces no address for clients.`,
         unclaimed.length > 0 ? `It may be the one at ${unclaimed.join(' or ')}, where no member has answered.` : 'It may be down, or may not have joined yet. If it has an address, give that beside the others.') }
     }
-    return this.#memberAt(target.endpoint).ask(timeoutMs, knownIn(this.#membership))
+    const member = this.#memberAt(target.endpoint)
+    const outcome = await member.ask(timeoutMs, knownIn(this.#membership))
+    return member.isTrusted || outcome.ok || outcome.trouble.step !== 'auth' ? outcome : { ok: false, trouble: notVouched(target.endpoint) }
   }
 
   #observationOf(target: Place, outcome: AskOutcome): NodeObservation {
@@ -155,7 +158,7 @@ export class ObservedCluster {
       source: { endpoint: target.endpoint, path: this.#options.tunnels === null ? 'direct' : 'ssh' },
     }
     if (!outcome.ok) return silentObservation(about, outcome.trouble.reachability, `${outcome.trouble.message} ${outcome.trouble.hint}`)
-    const { clusterId, memberId, said, ...told } = outcome.answer
+    const { clusterId, memberId, said, vouchesFor, ...told } = outcome.answer
     const own = this.#membership.engineClusterId
     if (own !== null && clusterId !== null && own !== clusterId) {
       return silentObservation(about, 'unknown',
@@ -169,6 +172,7 @@ export class ObservedCluster {
       return silentObservation(about, 'unknown', `${target.endpoint} answers as ${memberId}, which was removed from the cluster.`)
     }
     this.#named.set(memberId, told)
+    if (vouchesFor !== undefined) this.#keep(afterVouching(this.#membership, target.endpoint, vouchesFor))
     this.#keep(afterAnswer(this.#membership, { endpoint: target.endpoint, clusterId, memberId, members: told.members }, told.namesSome ?? this.#options.engine.forgetsMembers))
     if (target.memberId !== null && target.memberId !== memberId) {
       return silentObservation(about, 'unknown',
@@ -186,11 +190,13 @@ export class ObservedCluster {
     if (!this.#closed) this.#options.onMembership?.(next)
   }
 
-  #memberAt(endpoint: string): Member {
-    const known = this.#members.get(endpoint)
-    if (known !== undefined) return known
+  #memberAt(endpoint: string): Member & { readonly isTrusted: boolean } {
     const { engine, tls, tunnels, target: { auth, options } } = this.#options
-    const member = connectMember(engine, endpoint, { tls, auth, options }, tunnels)
+    const isTrusted = engine.hasHearsay !== true || auth === null || provesMembers(tls) || isVouched(this.#membership, endpoint)
+    const known = this.#members.get(endpoint)
+    if (known?.isTrusted === isTrusted) return known
+    known?.close()
+    const member = { ...connectMember(engine, endpoint, { tls, auth: isTrusted ? auth : null, options }, tunnels), isTrusted }
     this.#members.set(endpoint, member)
     return member
   }

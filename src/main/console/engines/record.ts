@@ -19,6 +19,7 @@ const membershipFields = {
   answeredAt: v.record(text, text),
   lists: v.record(text, v.array(v.object({ id: text, voter: v.boolean() }))),
   removed: texts,
+  vouched: v.exactOptional(texts),
 }
 const membership = v.union([
   v.object({ engineClusterId: v.nullable(text), ...membershipFields }),

@@ -1,4 +1,5 @@
 /** Members whose addresses mean something only to another host. */
+import { admitted } from './admitted'
 import type { Access, Engine, Member } from './engine'
 import type { Tunnel, Tunnels } from './ports'
 import { splitEndpoint } from './transport'
@@ -12,7 +13,7 @@ export function connectMember(engine: Engine, endpoint: string, access: Omit<Acc
     ask: async (timeoutMs, known) => {
       const outcome = await (await member).ask(timeoutMs, known)
       // An engine sees only that its connection breaks; the tunnel knows why.
-      return outcome.ok || !tunnel?.failure ? outcome : { ok: false, trouble: fromTunnel(endpoint, tunnel.via, tunnel.failure) }
+      return outcome.ok || !tunnel?.failure ? admitted(endpoint, engine, outcome) : { ok: false, trouble: fromTunnel(endpoint, tunnel.via, tunnel.failure) }
     },
     close: () => {
       void member.then((each) => { each.close() })

@@ -130,6 +130,10 @@ export const wrongPassword = (endpoint: string, auth: Target['auth']): Trouble =
   ? trouble('auth-failed', 'auth-failed', 'auth', `${endpoint} asks for a user and a password.`, 'Give those of a monitoring user.')
   : trouble('auth-failed', 'auth-failed', 'auth', `${endpoint} does not accept the user name or the password.`, 'Check both, then authenticate again.'))
 
+export const notVouched = (endpoint: string): Trouble =>
+  trouble('auth-failed', 'auth-failed', 'auth', `${endpoint} asks for a password, and got none: any client of the cluster could have announced this address.`,
+    'If it is a member, give its address beside the others.')
+
 /** `grant` is the command that gives the right. */
 export const noRights = (endpoint: string, right: string, grant: string): Trouble =>
   trouble('no-rights', 'auth-failed', 'auth', `The user lacks ${right} at ${endpoint}.`, `Grant it: ${grant}`)

@@ -1,7 +1,8 @@
+import * as v from 'valibot'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { fail, ok } from '../../../core/base'
 import type { ClusterInfo } from '../../../contract/clusters'
-import { createRegistry, type Registry, type RegistryContent } from './registry'
+import { createRegistry, registrySchema, type Registry, type RegistryContent } from './registry'
 
 let content: RegistryContent
 let full: boolean
@@ -54,4 +55,9 @@ describe('the registry', () => {
     expect(registry.remove('a')).toMatchObject({ error: { code: 'internal', message: 'The disk is full.' } })
     expect(ids()).toEqual(['a', 'b', 'c'])
   })
+})
+
+it('keeps a list that the next start reads, however long a version a member tells', () => {
+  registry.add({ ...cluster('c1'), engine: `Broker ${'9'.repeat(250)}` })
+  expect(v.safeParse(registrySchema, content).issues).toBeUndefined()
 })

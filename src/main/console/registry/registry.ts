@@ -12,12 +12,14 @@ export interface RegistryDocument {
   set(content: RegistryContent): Result<null, string>
 }
 
+const ENGINE_CHARACTERS_MAX = 100
+
 export const registrySchema = v.object({
   /** Version 1 had no records: those of attached clusters lay in a file of their own. */
   version: v.pipe(v.picklist([1, 2]), v.transform(() => 2 as const)),
   clusters: v.pipe(
     v.array(v.object({
-      id: clusterId, name: clusterName, kind: v.pipe(v.string(), v.maxLength(40)), engine: v.pipe(v.string(), v.maxLength(100)),
+      id: clusterId, name: clusterName, kind: v.pipe(v.string(), v.maxLength(40)), engine: v.pipe(v.string(), v.maxLength(ENGINE_CHARACTERS_MAX)),
       critical: v.boolean(), group: v.nullable(v.pipe(v.string(), v.maxLength(60))), createdAtMs: v.number(),
       /** The zones that the user gave to members. */
       zones: v.exactOptional(v.array(v.tuple([nodeId, zoneName]))),
@@ -29,7 +31,7 @@ export const registrySchema = v.object({
 })
 /** `engines.json` of version 0.1.0. */
 export const oldRecordsSchema = v.object({
-  engines: v.pipe(v.array(v.looseObject({ clusterId, name: clusterName, engine: v.pipe(v.string(), v.maxLength(100)), createdAtMs: v.number() })), v.maxLength(1_000)),
+  engines: v.pipe(v.array(v.looseObject({ clusterId, name: clusterName, engine: v.pipe(v.string(), v.maxLength(ENGINE_CHARACTERS_MAX)), createdAtMs: v.number() })), v.maxLength(1_000)),
 })
 export type RegistryContent = v.InferOutput<typeof registrySchema>
 type Kept = RegistryContent['clusters'][number]
@@ -66,7 +68,8 @@ export function createRegistry(document: RegistryDocument, onChange: () => void)
     /** A cluster that is listed already keeps its name and its place; its engine and its record are brought up to date. */
     add: ({ id, name, kind, engine, critical, group, createdAtMs }: ClusterInfo, record?: unknown): Outcome => {
       const existing = find(id)
-      const fresh = { engine, ...(record === undefined ? {} : { record }) }
+      // A member tells the version. With one that is too long, the whole list would be set aside at the next start.
+      const fresh = { engine: engine.slice(0, ENGINE_CHARACTERS_MAX), ...(record === undefined ? {} : { record }) }
       if (existing === undefined) return keep([...known(), { id, name, kind, critical, group, createdAtMs, ...fresh }])
       return isDeepStrictEqual(existing, { ...existing, ...fresh }) ? ok(null) : keep(known().map((each) => (each.id === id ? { ...each, ...fresh } : each)))
     },

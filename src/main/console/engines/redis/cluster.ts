@@ -113,7 +113,7 @@ export function answerOfNode(asked: Asked, state: Fields, nodesText: string, pre
   const hasLeft = nodes.length === 1 && known.length > 1 && myself.slots.length === 0
   const slots = nodes.find(({ id }) => id === (myself.primaryId ?? myself.id))?.slots.join(' ') ?? ''
   return {
-    clusterId: isStranger ? `cluster of ${myself.id}` : 'cluster', memberId: myself.id, members, label: `Redis Cluster ${versionOf(asked.info.value)}`,
+    clusterId: isStranger ? `cluster of ${myself.id}` : 'cluster', memberId: myself.id, members, vouchesFor: nodes.flatMap(({ addresses }) => addresses), label: `Redis Cluster ${versionOf(asked.info.value)}`,
     said: saidBy(asked, {
       groups: groupId === undefined ? [] : [{
         ...group, groupId, kind: 'shard', fence: epochOf(state.get('cluster_my_epoch') ?? myself.epoch), members: members.filter(({ id }) => shards.get(id) === groupId).slice(0, MEMBERS_MAX).map(claimOf),

@@ -70,9 +70,11 @@ export function answerOfServer(asked: Asked, { master, hasSentinels, hellos, new
   const epochs = hellos.flatMap(({ primary, epoch }) => (memberAt(all, primary)?.id === primaryId ? [epoch] : []))
   const isWatched = hasSentinels || all.some(isSentinel)
   const { group, readings } = replicationOf(asked, all, self.id, sourceId)
+  // Whoever may publish can say hello. To be named here takes the right to replicate.
+  const vouchesFor = [...(source === null ? [] : [source]), ...replicasOf(info).map(({ address }) => address)]
   return {
     clusterId: clusterIdOf(master), memberId: self.id, members, ...(isWatched && { label: `Redis ${versionOf(info)} with Sentinel` }),
-    hints: [...(source === null ? [] : [source]), ...replicasOf(info).map(({ address }) => address), ...hellos.map(({ primary }) => primary)],
+    vouchesFor, hints: [...vouchesFor, ...hellos.map(({ primary }) => primary)],
     said: saidBy(asked, { readings, groups: [{
       ...group, groupId: DATA, kind: 'data', failover: isWatched ? 'automatic' : 'manual',
       fence: epochs.length === 0 ? NOT_REPORTED : { kind: 'redis-epoch', value: epochs.reduce((one, other) => (one > other ? one : other)) },
@@ -131,5 +133,7 @@ export function answerOfSentinel(asked: Asked, { master, run, primary, replicas,
     ...listed.flatMap(({ fields, member }): Reading[] => (hasFlag(fields, 's_down') ? [{ rule: 'redis.seen-as-down', about: member.id }] : [])),
   ]
   const extras = { master: name, ...picked(primary, ['flags', 'quorum', 'num-slaves', 'num-other-sentinels', 'down-after-milliseconds', 'failover-state']), ckquorum: noQuorum ?? 'OK' }
-  return { clusterId: clusterIdOf(master), memberId: self.id, members, label: `Redis ${versionOf(info)} with Sentinel`, said: saidBy(asked, { groups: [group], readings, extras }) }
+  // A sentinel, too, knows the other sentinels only by their hellos.
+  const vouchesFor = listed.flatMap(({ fields, member }) => (sentinels.includes(fields) ? [] : member.addresses))
+  return { clusterId: clusterIdOf(master), memberId: self.id, members, vouchesFor, label: `Redis ${versionOf(info)} with Sentinel`, said: saidBy(asked, { groups: [group], readings, extras }) }
 }
