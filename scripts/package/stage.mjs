@@ -13,15 +13,18 @@ const SHARING_CHUNKS = ['console', 'cli', 'sim-worker']
 const SINGLE_FILES = ['index', 'agent', 'keeper', 'entrance']
 const LICENCES = 'licences.md'
 
-/** Libraries try to load faster native parts, and would look for them outside of the package. */
+/**
+ * Libraries try to load faster native parts, and would look for them outside of the package. mysql2 also brings Amazon's certificates and tables of
+ * East Asian encodings, 600 KB that are loaded only on requests that Quorate never makes.
+ */
 const withoutAddons = {
   name: 'quorate:without-addons',
   enforce: 'pre',
-  resolveId: { filter: { id: /^(cpu-features|bufferutil|utf-8-validate)$|\.node$/ }, handler: (id) => `\0absent:${path.basename(id)}.cjs` },
+  resolveId: { filter: { id: /^(cpu-features|bufferutil|utf-8-validate|aws-ssl-profiles)$|\.node$|^\.\/tables\/[\w-]+\.json$/ }, handler: (id) => `\0absent:${path.basename(id)}.cjs` },
   load: { filter: { id: /absent:/ }, handler: () => 'module.exports = null; throw new Error("Not in this package.")' },
 }
 
-/** Bundles the libraries in, so that only code that can run is packed. Names stay, for stack traces. */
+/** Bundles the libraries in, so that only code that can run is packed. Names of functions and classes stay, for stack traces. */
 const bundle = (names, outDir) => build({
   root: inRoot(), configFile: false, logLevel: 'error', publicDir: false, plugins: [withoutAddons],
   ssr: { noExternal: true, external: ['electron'] },
@@ -30,7 +33,7 @@ const bundle = (names, outDir) => build({
     ssr: true, outDir, emptyOutDir: false, target: 'node20.18', reportCompressedSize: false, license: names.length > 1 && { fileName: LICENCES },
     rolldownOptions: {
       input: Object.fromEntries(names.map((name) => [name, inRoot('out', 'main', `${name}.js`)])),
-      output: { format: 'es', entryFileNames: '[name].js', chunkFileNames: 'chunks/[name].js', comments: false, minify: { mangle: false, compress: false } },
+      output: { format: 'es', entryFileNames: '[name].js', chunkFileNames: 'chunks/[name].js', comments: false, minify: { mangle: { keepNames: true }, compress: false } },
     },
   },
 })

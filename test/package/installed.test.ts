@@ -8,6 +8,8 @@ import { readFuses } from '../../scripts/package/fuses.mjs'
 import { familyOf, processes, readOf } from '../../scripts/package/processes.mjs'
 import { isInstalled, openTrial } from '../../scripts/package/trial.mjs'
 import { startDisplay } from '../../scripts/setup/display.mjs'
+import { ENGINES } from '../../src/main/console/engines/table'
+import { hasMariadb, MariadbCluster, MONITOR } from '../integration/engines/support/mariadb'
 import { etcdInstalled, EtcdTestCluster } from '../integration/support/etcd-cluster'
 import { mayHaveHosts, startHosts } from '../integration/support/ssh-hosts'
 
@@ -112,6 +114,18 @@ it.skipIf(!etcdInstalled())('speaks to etcd', async () => {
   const etcd = await EtcdTestCluster.start({ members: 1 })
   onTestFinished(() => etcd.close())
   await expect.poll(async () => (await quorate('observe', `etcd://${etcd.endpoints.join()}`, '--json')).stdout, PATIENCE).toContain('"reachability": "ok"')
+})
+
+it.skipIf(!hasMariadb())('speaks to MariaDB, whose library is packed only in part', async () => {
+  const mariadb = await MariadbCluster.start()
+  onTestFinished(() => mariadb.close())
+  const file = path.join(trial.folder, 'password')
+  writeFileSync(file, MONITOR.password, { mode: 0o644 })
+  await expect.poll(async () => (await quorate('observe', `mariadb://${mariadb.target().endpoints.join()}`, '--user', MONITOR.user, '--password-file', file)).stdout, PATIENCE).toContain('2 standbys follow')
+})
+
+it('loads the driver of every engine', async () => {
+  for (const { id } of ENGINES) expect((await quorate('observe', `${id}://127.0.0.1:1`)).stderr, id).toContain('127.0.0.1:1 refuses connections')
 })
 
 it.skipIf(!mayHaveHosts())('runs a member on a host over SSH, and sends it the Node that the user names', async () => {
