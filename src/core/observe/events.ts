@@ -88,7 +88,7 @@ function reignEvents({ before, after, earlier }: Pair): Draft[] {
   }
   const lost = before.quorum && before.reign !== null && !after.quorum ? before.reign : null
   if (lost !== null && lost.leaderId !== null && stateOf(after, NOTHING_EARLIER) !== 'unknown') {
-    drafts.unshift(draft('leader-lost', 'warning', sentence(isUnknown(lost.fence) || isOrdered(lost.fence) ? 'event.leader-lost' : 'event.gave-up', { leader: nameOf(before, lost.leaderId), ...fenceParameters(lost.fence) }), lost.leaderId))
+    drafts.unshift(draft('leader-lost', 'warning', sentence(!isUnknown(lost.fence) && isOrdered(lost.fence) ? 'event.leader-lost' : 'event.gave-up', { leader: nameOf(before, lost.leaderId), ...fenceParameters(lost.fence) }), lost.leaderId))
   }
   return drafts
 }

@@ -104,7 +104,7 @@ async function examine(expected: Expected, member: Member, endpoint: string, acc
   const names = (members ?? []).map(({ id, name }) => name || id)
   return { outcome, steps: [
     ...(expected.startsPlain === true && access.tls !== null ? [passed(endpoint, 'tls', 'The certificates are accepted on both sides.')] : []),
-    ...(access.auth === null ? [] : [passed(endpoint, 'auth', 'User and password are accepted.')]),
+    ...(access.auth === null ? [] : [passed(endpoint, 'auth', access.auth.password === '' ? 'The user is accepted.' : 'User and password are accepted.')]),
     passed(endpoint, 'status', `${labelOf(expected.name, outcome.answer)}, member ${members?.find(({ id }) => id === memberId)?.name ?? memberId ?? endpoint}.`),
     ...(names.length === 0 ? [] : [passed(endpoint, 'members', `${names.length === 1 ? '1 member' : `${names.length} members`}: ${names.join(', ')}.`)]),
   ] }

@@ -94,8 +94,9 @@ function memberSign(scene: Scene, sign: Sign, nodeId: string): Sign {
 /** Where members measure no links, a partition shows only as members that answer and do not follow. */
 const isLeftOut = ({ moment }: Scene, { nodeIds }: Sign): boolean => nodeIds.length > 0 && moment.observations.every(({ links }) => links.length === 0)
 
-/** Each leader change has had its own incident, and members disagree for a moment after each. */
-const isSign = ({ moment }: Scene, { code, sinceMs }: AlertState): boolean => code !== 'leader-changes' && (code !== 'members-disagree' || moment.atMs - sinceMs >= INCIDENT_LIMITS.newsMs)
+/** Each leader change has had its own incident, and members disagree for a moment after each. An alert that only informs is no disturbance. */
+const isSign = ({ moment }: Scene, { code, severity, sinceMs }: AlertState): boolean =>
+  severity !== 'info' && code !== 'leader-changes' && (code !== 'members-disagree' || moment.atMs - sinceMs >= INCIDENT_LIMITS.newsMs)
 
 function alertSign(scene: Scene, alert: AlertState): Sign {
   const { code, issueKey: key, nodeId, peerId, sentence, sinceMs, advice } = alert
