@@ -108,7 +108,7 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
     try {
       // The member that was killed before may still be on its way back.
       const follower = await until('a follower', 30_000, async () => (await cluster.observeAll()).find((each) => each.groups[0]?.role === 'follower'))
-      etcd.signal(follower.name, 'SIGSTOP')
+      await etcd.hang(follower.name)
       startedMs = Date.now()
       arrivals.clear()
       const round = await cluster.observeAll()
@@ -131,7 +131,7 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
   })
 
   test('a member that hung from the first question on is told by its own id, each round alike, and answers once it goes on', async () => {
-    etcd.signal('n2', 'SIGSTOP')
+    await etcd.hang('n2')
     const cluster = attach(etcd.endpoints, 1_500)
     try {
       for (let round = 0; round < 5; round += 1) {

@@ -144,6 +144,14 @@ export class EtcdTestCluster {
     this.member(name).process?.kill(signal)
   }
 
+  /** Resolves once every thread has stopped. Until then, one that the signal has not reached may still answer. */
+  async hang(name: string): Promise<void> {
+    this.signal(name, 'SIGSTOP')
+    const tasks = `/proc/${String(this.member(name).process?.pid)}/task`
+    const isStopped = (task: string): boolean => /^State:\s*T/m.test(fs.readFileSync(`${tasks}/${task}/status`, 'utf8'))
+    await until(`${name} to stop`, READY_TIMEOUT_MS, () => !fs.existsSync(tasks) || fs.readdirSync(tasks).every(isStopped))
+  }
+
   restart(name: string): void {
     this.spawn(this.member(name), 'existing')
   }
