@@ -48,7 +48,7 @@ export const LAYERS = [
   // Other machines are reached over SSH.
   row('src/main/console/hosts', ['src/contract', 'src/core', 'src/wire', 'src/main/ssh', 'src/main/installed'], true, ['valibot']),
   row('src/main/console/operations', ['src/contract', 'src/core', 'src/main/console/hosts'], true, ['valibot']),
-  row('src/main/console/history', ['src/contract', 'src/core', 'src/wire', 'src/main/console/words'], true, ['better-sqlite3', 'valibot']),
+  row('src/main/console/history', ['src/contract', 'src/core', 'src/wire'], true, ['better-sqlite3', 'valibot']),
   row('src/main/console/engines', ['src/contract', 'src/core', 'src/wire', 'src/main/console/time'], true, ['valibot', ...CLIENTS]),
   // What every HTTP port has.
   row('src/main/listening', [], true),

@@ -20,7 +20,7 @@ import { Health, Receivers, type AlertPersistence, type AlertTransition, type Ke
 import { groupsWithFigures, historyHandlers, openHistory, type History } from './history'
 import { Incidents, startingIn, type Scene } from './incidents'
 import type { Settled } from './live'
-import { notificationText } from './words'
+import { inWords, notificationText } from './words'
 import type { ConsoleOptions } from './options'
 import { ENGINES } from './engines/table'
 import type { Notices } from './system'
@@ -181,7 +181,7 @@ export class Recorder {
   private open(): History | null {
     const { options, directory, notices } = this.given
     const { nativeBinding, nowMs, log } = options
-    const opened = openHistory({ file: path.join(directory, HISTORY_FILE), nativeBinding, now: nowMs, log })
+    const opened = openHistory({ file: path.join(directory, HISTORY_FILE), nativeBinding, now: nowMs, log, inWords })
     if (opened.ok) return opened.value
     log.error(`${opened.error.message} ${opened.error.hint ?? ''}`)
     notices.raise('notice.history.no-database', 'critical', 'notice.history.no-database', {}, false)

@@ -1,6 +1,5 @@
 import type { EventFilter, RecordedEvent } from '../../../contract/history'
 import type { Sqlite } from './database'
-import { inWords } from '../words'
 
 interface EventRow {
   readonly id: number
@@ -30,8 +29,11 @@ function clausesOf(filter: EventFilter): Clause[] {
   return clauses
 }
 
+/** An event in English, whoever says it: for searching and for exports. */
+export type InWords = (sentence: RecordedEvent['sentence']) => string
+
 /** The same filter, for events as they come in. */
-export function matches(event: RecordedEvent, filter: EventFilter): boolean {
+export function matches(event: RecordedEvent, filter: EventFilter, inWords: InWords): boolean {
   const listed = <Value>(values: readonly Value[], value: Value): boolean => values.length === 0 || values.includes(value)
   const text = filter.text.trim().toLowerCase()
   return (
@@ -74,7 +76,7 @@ export class EventStore {
     return Number(this.db.prepare('SELECT max(id) FROM event').pluck().get() ?? 0)
   }
 
-  insert({ id, atMs, clusterId, nodeId, kind, severity, sentence }: RecordedEvent): void {
+  insert({ id, atMs, clusterId, nodeId, kind, severity, sentence }: RecordedEvent, inWords: InWords): void {
     this.db
       .prepare('INSERT OR REPLACE INTO event (id, at_ms, cluster_id, node_id, kind, severity, sentence, words) VALUES (?, ?, ?, ?, ?, ?, ?, ?)')
       .run(id, atMs, clusterId, nodeId, kind, severity, JSON.stringify(sentence), inWords(sentence))

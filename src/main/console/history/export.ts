@@ -1,8 +1,8 @@
 /** Events as a file for other programs. */
 import type { RecordedEvent } from '../../../contract/history'
 import { toPublicJson } from '../../../core/base'
+import type { InWords } from './event-store'
 import { HISTORY_LIMITS } from './limits'
-import { inWords } from '../words'
 
 const COLUMNS = ['time', 'cluster', 'node', 'kind', 'severity', 'text'] as const
 
@@ -15,22 +15,22 @@ export function csvCell(text: string): string {
   return /[",\r\n]/.test(guarded) || guarded !== text ? `"${guarded.replaceAll('"', '""')}"` : guarded
 }
 
-function csvRow({ atMs, clusterId, nodeId, kind, severity, sentence }: RecordedEvent): string {
+function csvRow({ atMs, clusterId, nodeId, kind, severity, sentence }: RecordedEvent, inWords: InWords): string {
   return [new Date(atMs).toISOString(), clusterId ?? '', nodeId ?? '', kind, severity, inWords(sentence)].map(csvCell).join(',')
 }
 
-function jsonRow({ atMs, clusterId, nodeId, kind, severity, sentence }: RecordedEvent): string {
+function jsonRow({ atMs, clusterId, nodeId, kind, severity, sentence }: RecordedEvent, inWords: InWords): string {
   return toPublicJson({ time: new Date(atMs).toISOString(), cluster: clusterId, node: nodeId, kind, severity, text: inWords(sentence), sentence })
 }
 
 /** As many rows as an answer can hold; `truncated` where that is not all. */
-export function exportEvents(events: readonly RecordedEvent[], more: boolean, format: 'csv' | 'ndjson'): { text: string; rows: number; truncated: boolean } {
+export function exportEvents(events: readonly RecordedEvent[], more: boolean, format: 'csv' | 'ndjson', inWords: InWords): { text: string; rows: number; truncated: boolean } {
   const newline = format === 'csv' ? '\r\n' : '\n'
   const lines = format === 'csv' ? [COLUMNS.join(',')] : []
   let characters = 0
   let rows = 0
   for (const event of events) {
-    const line = format === 'csv' ? csvRow(event) : jsonRow(event)
+    const line = format === 'csv' ? csvRow(event, inWords) : jsonRow(event, inWords)
     characters += line.length + newline.length
     if (characters > HISTORY_LIMITS.answerCharactersMax) break
     lines.push(line)

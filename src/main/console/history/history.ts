@@ -1,14 +1,15 @@
 /** The history of a console: what it records, and what it tells of the past. */
+import { CONSOLE_SENTENCES } from '../../../contract/console-sentences'
 import { statSync } from 'node:fs'
 import type { AlertState } from '../../../contract/health'
 import type { EventFilter, HistoryExtent, RecordedEvent, SeriesPoints } from '../../../contract/history'
 import { ok, type Result } from '../../../core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
-import { samplesOf, type Sample, type Sentence } from '../../../core/observe'
+import { say, samplesOf, type Sample, type Sentence } from '../../../core/observe'
 import { Crowds, narrowed, unfolded } from './crowd'
 import { canLoad } from './database'
 import { documentText, saveDocument, type Documents } from './documents'
-import { matches } from './event-store'
+import { matches, type InWords } from './event-store'
 import { exportEvents } from './export'
 import type { IncidentQuery, KeptIncident } from './incident-store'
 import { Keeper, type HistoryLog } from './keeper'
@@ -23,6 +24,8 @@ export interface HistoryOptions {
   /** Milliseconds since 1970. */
   readonly now: () => number
   readonly log: HistoryLog
+  /** Left out: the rules of engines have no words. */
+  readonly inWords?: InWords
   /** null: the caller calls `tick` itself. */
   readonly flushEveryMs?: number | null
 }
@@ -49,6 +52,7 @@ const EVENT_IDS_PER_MS = 8
 
 export class History {
   private readonly options: HistoryOptions
+  private readonly inWords: InWords
   private readonly keeper: Keeper
   private readonly statusListeners = new Set<() => void>()
   private readonly eventListeners = new Set<(event: RecordedEvent) => void>()
@@ -60,6 +64,7 @@ export class History {
   private retainAtMs = Number.NEGATIVE_INFINITY
 
   constructor(options: HistoryOptions) {
+    this.inWords = options.inWords ?? ((sentence) => say(sentence, CONSOLE_SENTENCES))
     this.options = options
     const { file, now, log } = options
     this.keeper = new Keeper({
@@ -136,7 +141,7 @@ export class History {
     if (events.length === 0) return []
     if (this.lastEventId === 0) this.lastEventId = this.firstEventId()
     const recorded = events.map((event) => ({ id: ++this.lastEventId, ...event }))
-    this.keeper.durably((stores) => recorded.forEach((event) => stores.events.insert(event)))
+    this.keeper.durably((stores) => recorded.forEach((event) => stores.events.insert(event, this.inWords)))
     for (const event of recorded) this.eventListeners.forEach((listener) => listener(event))
     return recorded
   }
@@ -169,14 +174,14 @@ export class History {
   exportEvents(filter: EventFilter, format: 'csv' | 'ndjson'): Result<{ text: string; rows: number; truncated: boolean }, 'unavailable'> {
     return this.keeper.read((stores) => {
       const { events, more } = stores.events.list(filter, null, HISTORY_LIMITS.exportRowsMax)
-      return exportEvents(events, more, format)
+      return exportEvents(events, more, format, this.inWords)
     })
   }
 
   /** Events as they are recorded. Gives the way to stop. */
   tail(filter: EventFilter, listener: (event: RecordedEvent) => void): () => void {
     const filtered = (event: RecordedEvent): void => {
-      if (matches(event, filter)) listener(event)
+      if (matches(event, filter, this.inWords)) listener(event)
     }
     this.eventListeners.add(filtered)
     return () => this.eventListeners.delete(filtered)
