@@ -27,7 +27,7 @@ const TESTS = [
   command('chromium', 'chromium'),
   command('etcd', 'etcd-server'),
   command('etcdctl', 'etcd-client'),
-  command('/usr/lib/postgresql', 'postgresql'),
+  command('pg_ctlcluster', 'postgresql'),
   command('patroni', 'patroni'),
   command('/usr/lib/python3/dist-packages/etcd', 'python3-etcd'),
   command('redis-server', 'redis-server'),
