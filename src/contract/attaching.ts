@@ -22,7 +22,7 @@ export interface Draft extends Readonly<Partial<Record<TargetField, string>>> {
   readonly ignored?: readonly string[]
 }
 
-/** A password without a user is that of `defaultUser`. Whoever gives a CA wants it used: a mode that verifies nothing then verifies the issuer, as in libpq. */
+/** A password without a user is that of `defaultUser`. A CA that is given is always used: a mode that verifies nothing then verifies the issuer, as in libpq. */
 export function targetOfDraft(draft: Draft, defaultUser?: string): Target {
   const { engine, endpoints = [], security = 'plain', ca = null, certificate = null, key = null, serverName = null, password, secondPassword, options } = draft
   const user = draft.user ?? ((password ?? secondPassword) === undefined ? undefined : defaultUser)

@@ -74,7 +74,7 @@ export function partOf(moment: ClusterMoment, row: GroupRow): ClusterMoment {
   return { ...moment, expected: [...known, ...named], observations, ...(row.kind === 'watchers' && { outsiders: moment.expected.filter(({ id }) => !row.ids.includes(id)) }) }
 }
 
-/** Finds the members and outlines anew. Returns null if the group is gone: nobody speaks of it, and none of its members is silent. */
+/** Finds the members and outlines again. Returns null if the group is gone: nobody speaks of it, and none of its members is silent. */
 function outlined(row: GroupRow, silent: ReadonlySet<string>, outlineOf: (word: GroupObservation) => string): GroupRow | null {
   const said = row.words.filter((word) => word !== null)
   const isListed = said.some(({ role, members }) => role === 'leader' && !isUnknown(members))

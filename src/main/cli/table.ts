@@ -18,7 +18,7 @@ export function size(bytes: Measured<bigint>): string {
   })
 }
 
-/** Whoever can name a queue could else add lines that pass for Quorate's. */
+/** Without this, the name of a queue could add lines that look like Quorate's. */
 const oneLine = (text: string): string => text.replaceAll('\n', ' ')
 
 /** Columns padded to their widest cell; the last is left ragged. */

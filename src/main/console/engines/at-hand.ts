@@ -23,7 +23,7 @@ export interface AtHand {
   readonly applicationSchemes?: readonly string[]
   /** In `scheme://word@host` the word is the password. */
   readonly hasLonePassword?: true
-  /** Reads a configuration file. Null if the text is none of this engine. */
+  /** Reads a configuration file. Null if the text is not for this engine. */
   readonly readFile?: (text: string) => readonly Setting[] | null
   /** Takes a setting apart that may hold several. */
   readonly unfold?: (setting: Setting) => readonly Setting[]

@@ -34,7 +34,7 @@ function refusalOf({ endpoint, access }: Line, { code, errno }: Refusal): Troubl
   }
 }
 
-/** These would hand the password itself to whoever answers. */
+/** These would hand the password itself to any server that answers. */
 const refusing = () => () => Promise.reject(new Error('refused'))
 const PLUGINS = { mysql_clear_password: refusing, sha256_password: refusing, caching_sha2_password: refusing }
 
