@@ -42,6 +42,8 @@ const FLOODED = 'A liar sent markers faster than the group could order them. Req
 
 const TIMEOUT_RESET = 'A request took longer than the base timeout. Each view change doubled the timeout and the first execution reset it, so every view ended after its first batches.'
 
+const SNAPSHOT_OVER_LONGER_LOG = 'A member installed a snapshot over a longer log of a deposed leader. After a restart it took that log for the one that the snapshot continues.'
+
 /** Each was seen to fail with its bug put back. Plans are drawn from seeds: where drawing changes, the bug is put back and seeds that show it are chosen anew. */
 export const REGRESSIONS: readonly Regression[] = [
   { protocol: 'raft', seed: 66, story: TOKENS },
@@ -58,6 +60,8 @@ export const REGRESSIONS: readonly Regression[] = [
   { protocol: 'paxos', seed: 2008, profile: 'moments', story: 'a read waits for a voter that was removed, and all later reads wait behind it' },
   { protocol: 'raft', seed: 1744, profile: 'moments', story: 'a member is removed before it has applied the index of a read' },
   { protocol: 'raft', seed: 3723, profile: 'moments', story: 'the simulated operator gives the name of a witness to a member with data' },
+  { protocol: 'raft', seed: 3246, profile: 'transfers', story: SNAPSHOT_OVER_LONGER_LOG },
+  { protocol: 'raft', seed: 4370, profile: 'transfers', story: SNAPSHOT_OVER_LONGER_LOG },
   { protocol: 'raft', seed: 2100, profile: 'options', story: PLACE_NEVER_FILLED },
   { protocol: 'primary-backup', seed: 100, profile: 'options', story: 'three members that were left out catch up one after the other, too slowly' },
   { protocol: 'paxos', seed: 20, profile: 'timeouts', story: NEVER_LONG_ENOUGH },

@@ -43,8 +43,9 @@ export class LogRecovery {
     const found = decodeSnapshotMeta(head.index, head.meta)
     if (!found) return corrupt(`What the snapshot at ${head.index} says of term and members cannot be read.`)
     if (this.#snapshot === null || found.index > this.#snapshot.index) this.#snapshot = found
-    // One that came from a leader: the entries behind it follow it, and not what this log held before.
-    if (this.#lastIndex < found.index) this.#beginAnew(found)
+    // One that came from a leader: the entries behind it follow it, and not what this log held before. That may be a longer log of a deposed leader.
+    const isAnother = (this.#termOf(found.index) ?? found.term) !== found.term
+    if (this.#lastIndex < found.index || isAnother) this.#beginAnew(found)
     return ok()
   }
 
