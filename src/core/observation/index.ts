@@ -1,2 +1,3 @@
 export * from './observation'
 export * from './vitals'
+export * from './shards'

@@ -5,6 +5,7 @@
  * Every value in an observation is a claim by `nodeId` at `atMs`; these two are stated once per observation. A quantity
  * that was not measured is Unknown with its reason, never 0. 64-bit quantities are bigint.
  */
+import type { PlacementObservation, ShardObservation } from './shards'
 import type { VitalName } from './vitals'
 
 /** Why a quantity is not known. */
@@ -241,6 +242,9 @@ export interface GroupObservation {
   readonly purpose?: 'configuration'
   /** Only in a group without a leader. `peers` then tells how many of this member's own updates each other member lacks. */
   readonly store?: StoreObservation
+  /** Only in a sharded cluster: of a group that holds data, and of the configuration group. */
+  readonly shard?: ShardObservation
+  readonly placement?: PlacementObservation
 }
 
 /** A link as measured by the observing member, in the direction from it to `peerId`. */
