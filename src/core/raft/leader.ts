@@ -30,14 +30,12 @@ export function propose(state: RaftState, commands: readonly Uint8Array[]): Prop
 }
 
 /**
- * How far a witness may be sent the log: only what is on the disk of a member that can lead with it. A witness that is ahead of all of those
- * refuses each of them its vote, and cannot lead itself. A leader on its way out of the group does not count: it leads nothing once it has gone.
+ * How far a witness may be sent the log: as far as it would be committed if all witnesses had it. A witness refuses its vote to every member that is
+ * behind it, and cannot lead itself. So it gets an entry only once enough voters with data have it on their disks.
  */
-function indexForWitness({ log, self, peers, placed }: RaftState): number {
-  if (self?.kind === 'voter') return log.persisted
-  let index = 0
-  for (const { id, kind } of placed.configuration.members) if (kind === 'voter') index = Math.max(index, peers.get(id)?.match ?? 0)
-  return Math.min(index, log.persisted)
+function indexForWitness({ id: ownId, log, peers, quorum }: RaftState): number {
+  const matchOf = (id: string): number | undefined => (id === ownId || peers.get(id)?.isWitness === true ? log.persisted : peers.get(id)?.match)
+  return Math.min(quorum.committed(matchOf), log.persisted)
 }
 
 /** Something is durable now that a witness may be sent. */
