@@ -14,6 +14,7 @@ import { probeContract } from './probe'
 import { prometheusContract } from './prometheus'
 import { receiversContract } from './receivers'
 import { sandboxContract } from './sandbox'
+import { shardsContract } from './shards'
 import { silencesContract } from './silences'
 import { systemContract } from './system'
 
@@ -22,6 +23,7 @@ export const consoleContract = {
   ...groupsContract,
   ...conflictsContract,
   ...sandboxContract,
+  ...shardsContract,
   ...loadContract,
   ...probeContract,
   ...enginesContract,

@@ -2,6 +2,7 @@
 import * as v from 'valibot'
 import type { Failure } from '../core/base'
 import { MEMBER_KINDS, type MemberKind, type ProtocolName } from '../core/machine'
+import type { ShardTable } from '../core/observation'
 import { PROTOCOL_NAMES, PROTOCOLS, type OptionChange, type ProtocolOptions } from '../core/protocols'
 import { BEHAVIOURS, type Behaviour, type NodeStart } from './agent'
 import type { ClusterInfo } from './clusters'
@@ -9,6 +10,7 @@ import { call, stream } from './define'
 import { acceptLoss, clusterId, clusterName, memberPort, nodeId, protocolOptions } from './fields'
 import { CANCELLABLE, type Operation } from './operations'
 import { ENTER_CODES, REACH_CODES, REJECTED_CODES } from './reach'
+import { COMMIT_PROTOCOLS, shardGroupId, type HalfDone, type RecoveredGroup } from './shards'
 
 /** `damaged`: its process refuses to run with the log that it finds. `unknown`: it ran on another host, and no longer answers. */
 export type NodeProcessState = 'starting' | 'running' | 'paused' | 'stopped' | 'killed' | 'failed' | 'damaged' | 'unknown'
@@ -100,6 +102,8 @@ export interface SandboxState {
   /** How many forced recoveries it has had; left out: none. */
   readonly recoveries?: number
   readonly protocol: ProtocolName
+  /** Left out unless the cluster is sharded. */
+  readonly shards?: Pick<ShardTable, 'commit'>
   readonly phase: 'stopped' | 'starting' | 'running' | 'stopping'
   readonly nodes: readonly SandboxNode[]
   /** Every fault in force, killed, stopped and paused nodes included; each can be undone by its id. */
@@ -147,6 +151,12 @@ export interface MemberChanged {
   readonly nodeId: string
 }
 
+/** The lists are left out unless the cluster is sharded. */
+export interface ClusterRecovered extends MemberChanged {
+  readonly groups?: readonly RecoveredGroup[]
+  readonly halfDone?: readonly HalfDone[]
+}
+
 const LIFE_ERRORS = ['port-in-use', 'no-space', 'start-failed', 'unreachable', ...REJECTED_CODES, 'log-corrupt', 'wrong-folder', 'not-a-sandbox'] as const
 /** `group-refused`: the group itself said no, and why. `unknown-outcome`: it was begun, and nobody said how it ended. */
 const CONTROL_ERRORS = ['group-refused', 'no-such-member', 'unknown-outcome', 'no-leader', 'protocol-unsupported', 'wrong-state', 'not-a-sandbox'] as const
@@ -168,6 +178,9 @@ const newClusterSchema = v.pipe(
     name: clusterName, nodes: v.number(), protocol: v.exactOptional(v.picklist(PROTOCOL_NAMES)), options: v.exactOptional(protocolOptions),
     /** Further members that only vote in the configuration group. Left out: none. */
     witnesses: v.exactOptional(v.number()),
+    /** How many groups hold the data at first. Left out: one group for good. `checkShards` names the range. */
+    shards: v.exactOptional(v.number()),
+    commit: v.exactOptional(v.picklist(COMMIT_PROTOCOLS)),
     /** The members are dealt out to them in turn. Left out: this machine. */
     hosts: v.exactOptional(v.pipe(v.array(hostSchema), v.minLength(1), v.maxLength(HOSTS_MAX))),
     /** The port of the first member on each host; further members there get the following ports. Left out: any free ports. */
@@ -220,13 +233,13 @@ export const sandboxContract = {
     ['too-many', 'not-caught-up', 'may-lose-writes', ...REACH_CODES, ...ENTER_CODES, ...CONTROL_ERRORS, ...LIFE_ERRORS],
     CREATE_TIMEOUT_MS,
   ),
-  /** To the most up-to-date voter where `to` is null. Answers once another leads. */
-  'sandbox.transfer': call<null>()(v.object({ clusterId, to: v.nullable(nodeId) }), CONTROL_ERRORS),
+  /** To the most up-to-date voter where `to` is null. Answers once another leads. A sharded cluster needs `group`; 0 is its configuration group. */
+  'sandbox.transfer': call<null>()(v.object({ clusterId, to: v.nullable(nodeId), group: v.exactOptional(shardGroupId) }), CONTROL_ERRORS),
   /**
    * Goes on without a majority that is lost for good, led by the node that holds the most. What only the lost members
    * held is lost. `name` repeats the name of the cluster.
    */
-  'sandbox.recover': call<MemberChanged>()(v.object({ clusterId, name: v.string() }), ['name-mismatch', 'still-quorate', ...CONTROL_ERRORS, ...LIFE_ERRORS]),
+  'sandbox.recover': call<ClusterRecovered>()(v.object({ clusterId, name: v.string() }), ['name-mismatch', 'still-quorate', ...CONTROL_ERRORS, ...LIFE_ERRORS]),
   /** Brings a cluster back whose terms or ballots are used up, so that nobody can be elected. All members must answer. `name` repeats its name. */
   'sandbox.restartTerms': call<null>()(v.object({ clusterId, name: v.string() }), ['name-mismatch', 'nothing-to-do', 'wrong-state', 'protocol-unsupported', 'not-a-sandbox', ...LIFE_ERRORS]),
   /** What `sandbox.setOptions` would do. Changes nothing. What is left out stays as it is. */
@@ -238,7 +251,7 @@ export const sandboxContract = {
   'sandbox.setOptions': call<OptionsPlan>()(v.object({ clusterId, options: protocolOptions }), [...OPTIONS_REFUSALS, 'protocol-unsupported', ...LIFE_ERRORS]),
   /**
    * Ends a change of the options or a replacement as soon as nothing would be left half done. Members that were restarted keep the new options, and so
-   * does whatever is started later. A new node that still catches up is taken back.
+   * does whatever is started later. A new node that still catches up is taken back. So are moves of slots that have not ended.
    */
   'sandbox.cancel': call<null>()(v.object({ clusterId, kind: v.picklist(CANCELLABLE) }), ['wrong-state', 'not-a-sandbox']),
   /** Restarts, one at a time, the members whose program is older than this console's; refuses if one is newer. Answers once that has begun. */

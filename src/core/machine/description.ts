@@ -81,6 +81,8 @@ export interface ProtocolDescription {
   readonly refusesOldCopies?: boolean
   /** True: a Raft group in the same processes says who belongs. Witnesses vote in that group alone. */
   readonly configurationGroup?: boolean
+  /** A cluster can spread its keys over several groups of this protocol. */
+  readonly mayShard?: true
   /** How entries travel from the member that takes writes. Left out: a star. */
   readonly route?: Route
   /** Says why a group with these options and this many members cannot give a level; null if it can. Left out: it gives every level. */

@@ -2,7 +2,7 @@ import { LEADER_OPTIONS, withDefaults, type OptionValue, type ProtocolDescriptio
 import type { RaftOptions } from './options'
 
 export const RAFT = {
-  title: 'Raft', sizes: [1, 3, 5, 7], mayLie: false, easyRatePerSecond: 200, members: ['voter', 'learner', 'witness'], epoch: 'raft-term', roles: {}, unsupported: {},
+  title: 'Raft', sizes: [1, 3, 5, 7], mayLie: false, mayShard: true, easyRatePerSecond: 200, members: ['voter', 'learner', 'witness'], epoch: 'raft-term', roles: {}, unsupported: {},
   options: {
     ...LEADER_OPTIONS,
     prefer: { kind: 'members', max: 7, default: [], notation: 'prefer', changes: 'rolling', help: 'Raft: who leads rather than others, the first choice first, for example n2,n1' },

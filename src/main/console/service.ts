@@ -41,6 +41,7 @@ import { createQuestionDesk, type QuestionDesk } from './questions'
 import { createRegistry, oldRecordsSchema, registrySchema, type Registry } from './registry'
 import { Sandbox } from './sandbox'
 import { createSandboxCluster, loadHandlers, sandboxHandlers, startTelling, type SandboxHandlersOptions } from './sandbox-handlers'
+import { shardHandlers } from './shard-handlers'
 import { createNotices, createSettings, holdYoungHeap, Updates, type Notices, type SettingsStore } from './system'
 import { systemHandlers } from './system-handlers'
 import { createTopic } from './topic'
@@ -373,6 +374,7 @@ export class ConsoleService {
       ...conflictHandlers(this.sandboxOptions()),
       ...clusterHandlers({ registry, live, lists }), ...groupHandlers({ registry, live, past: recorder.past }),
       ...sandboxHandlers(this.sandboxOptions()),
+      ...shardHandlers(),
       ...loadHandlers(this.sandboxOptions()),
       ...this.probes.handlers,
       ...hostHandlers({ desk: this.desk, ways: this.ways, used: this.usedHosts }),

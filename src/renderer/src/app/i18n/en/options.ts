@@ -48,7 +48,7 @@ export default {
     phases: { running: '{what}.', cancelling: '{what}: stops after the current member.', done: '{what}: done', cancelled: '{what}: cancelled', failed: '{what}: stopped' },
     kinds: {
       options: 'Changing the options', upgrade: 'Upgrading the members', replace: 'Replacing {old} with {name}', add: 'Adding a node', remove: 'Removing a member', promote: 'Promoting a learner',
-      refill: 'Refilling a damaged member', recover: 'Recovering without the majority', 'restart-terms': 'Restarting the terms', interrupted: 'A change that was interrupted',
+      refill: 'Refilling a damaged member', recover: 'Recovering without the majority', 'restart-terms': 'Restarting the terms', shards: 'Changing the shards', interrupted: 'A change that was interrupted',
     },
     steps: { waiting: 'waiting', 'awaiting-member': 'not running; waiting for it', 'awaiting-quorum': 'waiting until the cluster can spare it', 'handing-over': 'handing over leadership', restarting: 'restarting', 'catching-up': 'catching up', changing: 'taking over', removing: 'being removed', done: 'done', later: 'down', failed: 'stopped here' },
   },

@@ -50,7 +50,7 @@ export default {
     phases: { running: '{what}正在进行。', cancelling: '{what}正在取消：等待手头的成员。', done: '{what}已完成', cancelled: '{what}已取消', failed: '{what}中止' },
     kinds: {
       options: '选项的更改', upgrade: '成员的升级', replace: '以 {name} 接替 {old}', add: '节点的添加', remove: '成员的移除', promote: '学习者的提升',
-      refill: '损坏成员的重新填充', recover: '失去多数后的恢复', 'restart-terms': '任期的重新开始', interrupted: '被中断的变更',
+      refill: '损坏成员的重新填充', recover: '失去多数后的恢复', 'restart-terms': '任期的重新开始', shards: '分片的更改', interrupted: '被中断的变更',
     },
     steps: { waiting: '等待', 'awaiting-member': '未在运行，等待它恢复', 'awaiting-quorum': '等待集群可以暂时失去它', 'handing-over': '移交领导权', restarting: '正在重启', 'catching-up': '正在追赶', changing: '正在接替另一个成员', removing: '正在移除', done: '完成', later: '停机', failed: '在此中止' },
   },
