@@ -10,9 +10,11 @@ import { PROTOCOL_NAMES, PROTOCOLS } from '../core/protocols'
 import { protocolOptions } from './fields'
 import { loadSampleSchema, loadSettingsSchema } from './load'
 import { probeNewsSchema, probePlanSchema } from './probe'
+import { placementSchema, shardSchema, shardTableSchema } from './shard-schemas'
 
 const TEXT_CHARACTERS_MAX = 4_096
 const LIST_MAX = 64
+const TABLE_CHANGE_CHARACTERS_MAX = 256 * 1024
 const text = v.pipe(v.string(), v.maxLength(TEXT_CHARACTERS_MAX))
 const name = v.pipe(text, v.minLength(1))
 const whole = (min: number, max: number = Number.MAX_SAFE_INTEGER) => v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max))
@@ -35,6 +37,19 @@ const forcedStart = v.object({
   lastIndex: whole(0),
 })
 export type ForcedStart = Readonly<v.InferOutput<typeof forcedStart>>
+
+/** How many forced recoveries each group with data has had. A group that is not named has had none. */
+const groupRecoveries = list(v.object({ group: whole(1), count: whole(0) }))
+export type GroupRecoveries = v.InferOutput<typeof groupRecoveries>
+
+/** The rest of a start speaks of group 0, the configuration group, which has all processes as members. */
+const shardsStart = v.object({
+  /** The table that the cluster was created with. It is the same at every start of every node: the log of group 0 changes it. */
+  firstTable: shardTableSchema,
+  /** Groups with data that this node is forced to go on with. */
+  forced: v.exactOptional(list(v.object({ group: whole(1), ...forcedStart.entries }))),
+  recoveries: v.exactOptional(groupRecoveries),
+})
 
 /** What a member that signs its messages signs and checks with. Keys are Ed25519 in the encodings of RFC 8410, as base64. */
 const signingKeys = v.object({
@@ -79,6 +94,8 @@ const startNode = v.pipe(
     keys: v.nullable(signingKeys),
     /** What the members have proved of each other so far. */
     proofs: v.exactOptional(list(lieProof)),
+    /** Only in a sharded cluster. */
+    shards: v.exactOptional(shardsStart),
     timing: v.object({ tickMs: whole(1, 10_000), electionTicks: whole(2, 10_000), heartbeatTicks: whole(1, 10_000) }),
   }),
   v.check(({ members, nodeId }) => members.some((each) => each.nodeId === nodeId), 'the node itself is no member'),
@@ -93,6 +110,7 @@ const startLoad = v.object({
   kind: v.literal('start-load'),
   /** Says whether clients ask the leader or count equal answers. */
   protocol: v.picklist(PROTOCOL_NAMES),
+  isSharded: v.exactOptional(v.boolean()),
   members: some(peer),
   /** What the clients of the group prove who they are with. */
   credentialsFile: name,
@@ -102,7 +120,7 @@ const startLoad = v.object({
 })
 export type LoadStart = Readonly<v.InferOutput<typeof startLoad>>
 
-const startProbe = v.object({ ...v.pick(startLoad, ['protocol', 'members', 'credentialsFile', 'clientKeyFile']).entries, kind: v.literal('start-probe'), plan: probePlanSchema })
+const startProbe = v.object({ ...v.pick(startLoad, ['protocol', 'isSharded', 'members', 'credentialsFile', 'clientKeyFile']).entries, kind: v.literal('start-probe'), plan: probePlanSchema })
 export type ProbeStart = Readonly<v.InferOutput<typeof startProbe>>
 
 /** What a node does to its own outgoing messages, per peer. Peers not named are left alone. */
@@ -126,6 +144,9 @@ const control: v.GenericSchema<unknown, Control> = v.variant('kind', [
   }),
 ])
 
+/** A command of the configuration group of a sharded cluster that changes the table, as base64. The table's refusal is `refused` with its sentence. */
+const tableControl = v.object({ kind: v.literal('change-table'), command: v.pipe(v.string(), v.maxLength(TABLE_CHANGE_CHARACTERS_MAX), v.base64()) })
+
 const toAgent = v.variant('kind', [
   startNode,
   startLoad,
@@ -141,9 +162,9 @@ const toAgent = v.variant('kind', [
   /** An operator trusts this member again, whatever it was proved to have done. */
   v.object({ kind: v.literal('trust'), nodeId: name }),
   /** Where the members are now: addresses only. Who is a member the protocol decides. `recoveries`: as at the start. */
-  v.object({ kind: v.literal('members'), members: some(peer), recoveries: v.exactOptional(whole(0)) }),
-  /** `group` left out: the group that holds the data. */
-  v.object({ kind: v.literal('control'), id: whole(0), control, group: v.exactOptional(v.literal('configuration')) }),
+  v.object({ kind: v.literal('members'), members: some(peer), recoveries: v.exactOptional(whole(0)), groupRecoveries: v.exactOptional(groupRecoveries) }),
+  /** `group` left out: the group that holds the data, or in a sharded cluster the configuration group. Only a sharded cluster has groups by number. */
+  v.object({ kind: v.literal('control'), id: whole(0), control: v.union([control, tableControl]), group: v.exactOptional(v.union([v.literal('configuration'), whole(0)])) }),
   /** Finish what is under way, flush, and end with exit code 0. */
   v.object({ kind: v.literal('stop') }),
 ])
@@ -168,6 +189,7 @@ const rates = v.record(id, number)
 const position = measured(v.object({ unit: v.picklist(['entries', 'bytes']), lineage: id, value: v.bigint() }))
 const group = v.object({
   groupId: id,
+  kind: v.exactOptional(v.picklist(['meta', 'shard'])),
   rule: v.exactOptional(v.union([v.picklist(['majority', 'byzantine', 'primary', 'all']), v.object({ read: number, write: number })])),
   role: measured(v.picklist(['leader', 'follower', 'candidate', 'learner', 'observer', 'witness', 'primary', 'standby', 'replica'])),
   fence: measured(v.object({
@@ -190,6 +212,8 @@ const group = v.object({
   refill: v.exactOptional(v.picklist(['others', 'view', 'checkpoint'])),
   route: v.exactOptional(v.picklist(['star', 'line'])),
   purpose: v.exactOptional(v.literal('configuration')),
+  shard: v.exactOptional(shardSchema),
+  placement: v.exactOptional(placementSchema),
   store: v.exactOptional(v.object({
     onlyHere: v.object({ updates: measured(whole(0)), oldestForMs: measured(number) }),
     conflicts: v.object({ open: whole(0), settled: whole(0), keys: list(v.object({ key: id, versions: whole(0), sinceAtMs: measured(number) })) }),

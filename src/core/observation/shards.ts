@@ -99,6 +99,8 @@ export interface ShardObservation {
   readonly keys: number
   /** Of keys and values. */
   readonly bytes: number
+  /** Commands that this member applied lately. Left out until it has been measured. */
+  readonly writesPerSecond?: number
   /** The oldest of the transactions that have been prepared for longer than a commit takes, and how many there are. */
   readonly prepared: readonly PreparedBrief[]
   readonly preparedCount: number

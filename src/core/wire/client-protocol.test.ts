@@ -32,6 +32,13 @@ test('everything reads back as it was written', () => {
   fc.assert(fc.property(welcome, (each) => { expect(decodeWelcome(encodeWelcome(each))).toEqual(each) }))
 })
 
+test('a request names its group, and one for group 0 has the bytes of a cluster without shards', () => {
+  fc.assert(fc.property(request, fc.integer({ min: 1, max: 100_000 }), (each, group) => {
+    expect(decodeRequest(encodeRequest({ ...each, group }))).toEqual({ ...each, group })
+  }))
+  expect([...encodeRequest({ kind: 'read', id: 5, group: 0, payload: Uint8Array.of(9) })]).toEqual([1, 5, 9])
+})
+
 test('no bytes make a reader throw, and what is cut short is refused', () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
     for (const decode of [decodeRequest, decodeReply, decodeHello, decodeWelcome]) decode(bytes)

@@ -2,7 +2,7 @@
  * What a client and a node say to each other, one frame each. Commands and queries are bytes of the state machine's own
  * codec; the node replicates them without looking inside.
  *
- *     request: kind u8 | request id varint | demand, for the kinds that have one | command or query
+ *     request: (0xff | group varint), unless the group is 0 | kind u8 | request id varint | demand, for the kinds that have one | command or query
  *     reply:   code u8 | request id varint | what belongs to the code
  *
  * The numbers of kinds and codes are the format: only ever append. Every request is answered once, but for `tentative`, which may come
@@ -12,14 +12,15 @@ import { ByteReader, ByteWriter } from '../base'
 import type { Demand, DemandRefusal, Standing } from '../machine'
 import { readDemand, readStanding, writeDemand, writeStanding } from './positions'
 
-export type ClientRequest =
+/** `group`: which group of a sharded cluster is meant. Left out: group 0, the only one that clients of other clusters reach. */
+export type ClientRequest = { readonly group?: number } & (
   | { readonly kind: 'propose' | 'read'; readonly id: number; readonly payload: Uint8Array }
   /** The same at a level. Answered with `ok-at`. */
   | { readonly kind: 'propose-at' | 'read-at'; readonly id: number; readonly demand: Demand; readonly payload: Uint8Array }
   /** Who leads? Answered with `leading` or `not-leader`. */
   | { readonly kind: 'who-leads'; readonly id: number; readonly payload: Uint8Array }
   /** A query that the member answers from its own state, which may be old. It costs the group nothing. */
-  | { readonly kind: 'look'; readonly id: number; readonly payload: Uint8Array }
+  | { readonly kind: 'look'; readonly id: number; readonly payload: Uint8Array })
 
 export type ClientReply =
   | { readonly code: 'ok'; readonly id: number; readonly payload: Uint8Array }
@@ -37,16 +38,29 @@ export type ClientReply =
 const REQUEST_KINDS = ['propose', 'read', 'who-leads', 'look', 'propose-at', 'read-at'] as const
 const REPLY_CODES = ['ok', 'leading', 'not-leader', 'busy', 'too-large', 'stopped', 'malformed', 'unknown', 'tentative', 'ok-at', 'not-yet', 'other-lineage', 'no-data', 'level-refused'] as const
 
+/** In place of a kind: the number of a group comes first. */
+const OF_GROUP = 0xff
+
 const codeOf = new Map<string, number>(REPLY_CODES.map((code, index) => [code, index]))
 
 export function encodeRequest(request: ClientRequest): Uint8Array {
-  const writer = new ByteWriter().byte(REQUEST_KINDS.indexOf(request.kind)).varint(request.id)
+  const { group = 0 } = request
+  const writer = new ByteWriter()
+  if (group !== 0) writer.byte(OF_GROUP).varint(group)
+  writer.byte(REQUEST_KINDS.indexOf(request.kind)).varint(request.id)
   if ('demand' in request) writeDemand(writer, request.demand)
   return writer.raw(request.payload).bytes
 }
 
 export function decodeRequest(frame: Uint8Array): ClientRequest | undefined {
-  const reader = new ByteReader(frame)
+  if (frame[0] !== OF_GROUP) return readRequest(new ByteReader(frame))
+  const reader = new ByteReader(frame, 1)
+  const group = reader.varint()
+  const request = readRequest(reader)
+  return request && { ...request, group }
+}
+
+function readRequest(reader: ByteReader): ClientRequest | undefined {
   const kind = REQUEST_KINDS[reader.byte()]
   const id = reader.varint()
   if (kind === undefined || reader.failed) return undefined

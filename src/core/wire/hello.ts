@@ -8,6 +8,9 @@ import { ByteReader, ByteWriter } from '../base'
 const MAGIC = 0x51
 export const PROTOCOL_VERSION = 3
 
+/** The `protocol` of the members of a sharded cluster and of its clients. A client or member that knows of one group only never says it, and is refused. */
+export const SHARDED_PROTOCOL = 'raft-shards'
+
 export interface Hello {
   readonly kind: 'peer' | 'client'
   readonly version: number

@@ -257,6 +257,7 @@ function run(start: NodeStart, node: Assembled, port: number, send: NodeHost['se
     },
     trust: (nodeId) => { accusations.trust(nodeId) },
     control: ({ control, group }, done) => {
+      if (control.kind === 'change-table' || typeof group === 'number') return done({ kind: 'refused', code: 'not-supported', message: 'This cluster has no shards.' })
       const asked = groups.get(GROUP[group ?? 'data'])
       if (asked) asked.driver.control(control, done)
       else done({ kind: 'not-leader', leaderId: null })

@@ -1,7 +1,7 @@
 /** Puts what an operator asks to the member that leads, follows it where leadership went, and tells how it ended. */
 import type { Failure, Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
-import type { Control, ControlOutcome } from '../../../core/machine'
+import type { ControlOutcome } from '../../../core/machine'
 import { AGENT_LIMITS, type GroupControl } from '../../../contract/agent'
 import { SANDBOX_LIMITS } from './limits'
 
@@ -94,7 +94,7 @@ export class Controls {
   }
 }
 
-function settledAs(outcome: ControlOutcome, { kind }: Control): Result<null, ControlCode> | null {
+function settledAs(outcome: ControlOutcome, { kind }: GroupControl['control']): Result<null, ControlCode> | null {
   switch (outcome.kind) {
     case 'done':
       return ok(null)
