@@ -1,2 +1,4 @@
 export * from './procedure'
 export * from './slots'
+export * from './sagas'
+export * from './transactions'

@@ -13,7 +13,9 @@ export { BARE, decodeReply, encodeReply, type Pair, type Reply, type SessionUse 
 export { type SessionLimits } from './sessions'
 export { ELEMENT_BYTES_MAX, SET_ELEMENTS_MAX } from './sets'
 export { openSnapshot, SnapshotWriter } from './snapshot'
+export type { Rehearsal } from './rehearsal'
 export { Revocable } from './revocable'
+export { keysOf, readTransaction, secondWriteIn, TRANSACTION_LIMITS, writeTransaction, type Transaction, type TransactionWrite } from './transactions'
 export type { StateMachine, TentativeExecution } from './types'
 export {
   readConflict, readOrigin, readVersion, versionOf, writeConflict, writeOrigin, writeVersion, type Conflict, type Excerpt, type Origin, type Version,

@@ -24,6 +24,14 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
   fc.record({ kind: fc.constant('enqueue' as const), key, value }),
   fc.record({ kind: fc.constant('dequeue' as const), key }),
   fc.record({ kind: fc.constant('add' as const), key, delta: fc.oneof(fc.integer({ min: -3, max: 3 }), fc.maxSafeInteger()) }),
+  fc.record({
+    kind: fc.constant('transact' as const),
+    transaction: fc.record({
+      expect: fc.array(fc.record({ key, value: fc.option(value, { freq: 2 }) }), { maxLength: 1 }),
+      read: fc.array(key, { maxLength: 2 }),
+      write: fc.tuple(fc.record({ kind: fc.constantFrom('put' as const, 'append' as const), key, value }), fc.record({ kind: fc.constant('add' as const), key, delta: fc.maxSafeInteger() })),
+    }),
+  }),
 )
 
 const query: fc.Arbitrary<Query> = fc.oneof(

@@ -11,10 +11,12 @@ import type { Operation } from './operations'
 import { Pairs } from './pairs'
 import { decodeQuery } from './queries'
 import { Queues } from './queues'
+import { rehearse, type Rehearsal } from './rehearsal'
 import { BARE, encodeReply, type Reply } from './replies'
 import { SESSION_LIMITS, Sessions, type SessionLimits } from './sessions'
 import { Sets } from './sets'
 import { holdsSets, openSnapshot, SnapshotWriter } from './snapshot'
+import type { Transaction } from './transactions'
 import type { StateMachine } from './types'
 
 /** Bytes of keys and values in the answer to one list or scan; one pair always fits. */
@@ -102,11 +104,24 @@ export class ReplicatedMachine implements StateMachine {
       case 'add': return bytesOf(this.#state.counters.operate(operation))
       case 'set-add':
       case 'set-remove': return BARE[this.#state.sets.operate(operation)]
+      case 'transact': return encodeReply(this.transact(operation.transaction))
       case 'replace': {
         const { key, value, context } = operation
         return context === null ? this.#carryOut(clientId, value === null ? { kind: 'delete', key } : { kind: 'put', key, value }) : BARE['bad-context']
       }
     }
+  }
+
+  /** Returns what `transact` would answer now, and changes nothing. */
+  rehearse(transaction: Transaction): Rehearsal {
+    return rehearse(transaction, this.#state)
+  }
+
+  /** Makes all writes or none, outside any session. */
+  transact(transaction: Transaction): Rehearsal {
+    const reply = this.rehearse(transaction)
+    if (reply.kind === 'transacted') for (const write of transaction.write) this.#carryOut('', write)
+    return reply
   }
 
   query(bytes: Uint8Array): Uint8Array {

@@ -1,6 +1,7 @@
 /** What a client may change, by kind of object. Keys of different kinds are different name spaces. */
 import { unreachable, type ByteReader, type ByteWriter } from '../base'
 import { keyBytes, readInteger, readKey, readOptional, readOptionalText, writeInteger, writeOptional, writeOptionalText } from './codec'
+import { readTransaction, writeTransaction, type Transaction } from './transactions'
 
 export type PairOperation =
   | { readonly kind: 'put'; readonly key: string; readonly value: Uint8Array }
@@ -35,14 +36,18 @@ export interface SetOperation { readonly kind: 'set-add' | 'set-remove'; readonl
  */
 export interface ReplaceOperation { readonly kind: 'replace'; readonly key: string; readonly value: Uint8Array | null; readonly context: string | null }
 
-export type Operation = PairOperation | LockOperation | QueueOperation | CounterOperation | SetOperation | ReplaceOperation
+/** The reply is `transacted` or `unmet`. */
+export interface TransactOperation { readonly kind: 'transact'; readonly transaction: Transaction }
+
+export type Operation = PairOperation | LockOperation | QueueOperation | CounterOperation | SetOperation | ReplaceOperation | TransactOperation
 /** What makes sense without a session: a lock is held by one. */
 export type SingleOperation = Exclude<Operation, LockOperation>
 
 /** These numbers are the format. */
-const CODES = { put: 1, delete: 2, compareAndSwap: 3, append: 4, acquire: 5, release: 6, enqueue: 7, dequeue: 8, add: 9, 'set-add': 10, 'set-remove': 11, replace: 12 } as const
+const CODES = { put: 1, delete: 2, compareAndSwap: 3, append: 4, acquire: 5, release: 6, enqueue: 7, dequeue: 8, add: 9, 'set-add': 10, 'set-remove': 11, replace: 12, transact: 13 } as const
 
 export function writeOperation(writer: ByteWriter, operation: Operation): ByteWriter {
+  if (operation.kind === 'transact') return writeTransaction(writer.byte(CODES.transact), operation.transaction)
   writer.byte(operation.kind === 'compare-and-swap' ? CODES.compareAndSwap : CODES[operation.kind]).sized(keyBytes(operation.key))
   switch (operation.kind) {
     case 'put':
@@ -65,6 +70,7 @@ export function writeOperation(writer: ByteWriter, operation: Operation): ByteWr
 /** Null where the bytes are none. Values are views. */
 export function readOperation(reader: ByteReader): Operation | null {
   const code = reader.byte()
+  if (code === CODES.transact) return { kind: 'transact', transaction: readTransaction(reader) }
   const key = readKey(reader)
   switch (code) {
     case CODES.put: return { kind: 'put', key, value: reader.sized() }

@@ -103,7 +103,7 @@ export class Pairs {
   }
 }
 
-function isSame(one: Uint8Array | null, other: Uint8Array | null): boolean {
+export function isSame(one: Uint8Array | null, other: Uint8Array | null): boolean {
   if (one === null || other === null) return one === other
   if (one.length !== other.length) return false
   for (let i = 0; i < one.length; i++) if (one[i] !== other[i]) return false

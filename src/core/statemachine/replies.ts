@@ -1,7 +1,7 @@
 /** What the machine answers, and its binary form. Decoding is total. */
 import { ByteWriter, readWhole, type ByteReader } from '../base'
 import { CLIENT_ID_BYTES, readClientId, writeClientId } from './client-id'
-import { readInteger, writeInteger } from './codec'
+import { readInteger, readOptional, writeInteger, writeOptional } from './codec'
 import { readConflict, readVersion, writeConflict, writeVersion, type Conflict, type Version } from './versions'
 
 export interface Pair {
@@ -33,7 +33,7 @@ export type BareReply =
   | { readonly kind: 'not-held' }
   /** A named limit of the object would be passed; nothing was changed. */
   | { readonly kind: 'limit-reached' }
-  /** Locks, queues, compare-and-swap and append need one order of writes, which this cluster does not keep; nothing was changed. */
+  /** Locks, queues, transactions, compare-and-swap and append need one order of writes, which this cluster does not keep; nothing was changed. */
   | { readonly kind: 'needs-agreement' }
   /** No read of this key in this cluster gave the context; nothing was changed. */
   | { readonly kind: 'bad-context' }
@@ -56,12 +56,16 @@ export type Reply = BareReply
   | { readonly kind: 'versions'; readonly versions: readonly Version[]; readonly context: string; readonly more: boolean }
   /** The open ones first. `open` and `settled` also count those that did not fit. */
   | { readonly kind: 'conflicts'; readonly conflicts: readonly Conflict[]; readonly open: number; readonly settled: number }
+  /** The transaction took effect. `values` are those of its `read`, in that order; null if the key held nothing. */
+  | { readonly kind: 'transacted'; readonly values: readonly (Uint8Array | null)[] }
+  /** The transaction changed nothing: `key` holds something else than expected, or its write or read would pass a limit. */
+  | { readonly kind: 'unmet'; readonly why: 'mismatch' | 'limit-reached'; readonly key: string }
 
 /** The order is the format: only ever append. */
 const KINDS: readonly Reply['kind'][] = [
   'done', 'not-found', 'mismatch', 'session-expired', 'already-answered', 'too-many-outstanding', 'malformed', 'value', 'pairs',
   'held', 'not-held', 'limit-reached', 'granted', 'waiting', 'number', 'lock', 'sessions', 'open-after',
-  'needs-agreement', 'bad-context', 'elements', 'versions', 'conflicts',
+  'needs-agreement', 'bad-context', 'elements', 'versions', 'conflicts', 'transacted', 'unmet',
 ]
 
 const bare = (kind: BareReply['kind']): Uint8Array => Uint8Array.of(KINDS.indexOf(kind))
@@ -95,6 +99,8 @@ export function encodeReply(reply: Reply): Uint8Array {
     case 'elements': return writer.list(reply.elements, (element) => writer.sized(element)).bytes
     case 'versions': return writer.list(reply.versions, (version) => writeVersion(writer, version)).text(reply.context).byte(reply.more ? 1 : 0).bytes
     case 'conflicts': return writer.list(reply.conflicts, (conflict) => { writeConflict(writer, conflict) }).varint(reply.open).varint(reply.settled).bytes
+    case 'transacted': return writer.list(reply.values, (value) => writeOptional(writer, value)).bytes
+    case 'unmet': return writer.byte(reply.why === 'mismatch' ? 0 : 1).text(reply.key).bytes
     default: return writer.bytes
   }
 }
@@ -124,6 +130,8 @@ function readReply(kind: Reply['kind'], reader: ByteReader): Reply {
     case 'elements': return { kind, elements: reader.list(() => reader.sized()) }
     case 'versions': return { kind, versions: reader.list(readVersion), context: reader.text(), more: reader.flag() }
     case 'conflicts': return { kind, conflicts: reader.list(readConflict), open: reader.varint(), settled: reader.varint() }
+    case 'transacted': return { kind, values: reader.list(readOptional) }
+    case 'unmet': return { kind, why: reader.flag() ? 'limit-reached' : 'mismatch', key: reader.text() }
     default: return { kind }
   }
 }

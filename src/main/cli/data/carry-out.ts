@@ -31,15 +31,17 @@ export function checkAgreement({ cluster, client }: Reached, command: string): R
   return fail('needs-agreement', `${command} needs agreement, which the members of ${cluster.name} do not seek: use ${instead} instead.`, 'Create a cluster that agrees: `quorate cluster create NAME --protocol raft`.')
 }
 
+type KeyOperation = Exclude<SingleOperation, { kind: 'transact' }>
+
 /** What an operation is about, for programs. */
-function aboutOf({ kind, key }: SingleOperation): NonNullable<Answer['fields']> {
+function aboutOf({ kind, key }: KeyOperation): NonNullable<Answer['fields']> {
   if (kind === 'enqueue' || kind === 'dequeue') return { queue: key }
   if (kind === 'set-add' || kind === 'set-remove') return { set: key }
   return kind === 'add' ? { counter: key } : { key }
 }
 
 /** Changes something exactly once, however often the operation is sent on the way. */
-async function change({ client, timeoutMs }: Reached, operation: SingleOperation, told: (reply: Reply) => Answer | null, doubt: string, hint: string): Promise<CarriedOut> {
+async function change({ client, timeoutMs }: Reached, operation: KeyOperation, told: (reply: Reply) => Answer | null, doubt: string, hint: string): Promise<CarriedOut> {
   const about = aboutOf(operation)
   const outcome = await operateOnce(client, operation, client.nowMs() + timeoutMs)
   switch (outcome.kind) {

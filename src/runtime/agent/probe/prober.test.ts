@@ -14,7 +14,7 @@ function answer(pairs: Pairs, { kind, payload }: Operation): Reply {
     return value ? { kind: 'value', value } : { kind: 'not-found' }
   }
   if (asked?.kind === 'once' && asked.operation.kind === 'put') pairs.set(asked.operation.key, asked.operation.value)
-  else if (asked?.kind === 'once') pairs.delete(asked.operation.key)
+  else if (asked?.kind === 'once' && asked.operation.kind === 'delete') pairs.delete(asked.operation.key)
   return { kind: 'done' }
 }
 

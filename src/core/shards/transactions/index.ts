@@ -1,0 +1,1 @@
+export { parseTransaction, REQUEST_CHARACTERS_MAX } from './parse'
