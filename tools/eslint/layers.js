@@ -20,6 +20,7 @@ export const LAYERS = [
   row('src/core/clock', ['src/core/base']),
   row('src/core/statemachine', ['src/core/base', 'src/core/clock']),
   row('src/core/shards', [...WORDS, 'src/core/machine', 'src/core/statemachine']),
+  row('src/core/observe', [...WORDS, 'src/core/machine', 'src/core/quorum', 'src/core/shards']),
   // The state of keys is what both stores share.
   row('src/core/replication/*', [...WORDS, 'src/core/clock', 'src/core/machine', 'src/core/quorum', 'src/core/replication/keys', 'src/core/statemachine']),
   row('src/core/protocols', ['src/core/base', 'src/core/machine', ...['raft', 'paxos', 'pbft', 'replication/ordered', 'replication/quorum', 'replication/multi-primary'].map((name) => `src/core/${name}/description`)]),

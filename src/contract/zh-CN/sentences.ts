@@ -1,4 +1,5 @@
 import type { SentenceKey } from '../../core/observe'
+import shards from './shard-sentences'
 
 export default {
   'writes.go-on': '写入正常。',
@@ -128,6 +129,7 @@ export default {
   'group.nouns.consumer': '消费者',
   'group.noun.meta': '元数据组',
   'group.noun.watchers': '监视者',
+  ...shards,
   'group.says': '组 {group}：{groupKey}',
   'refill.others': '其他成员说明各自所在的视图',
   'refill.view': '更晚的视图',

@@ -341,7 +341,7 @@ export interface ClusterMoment {
   readonly expected: readonly ExpectedMember[]
   /** At most one per member: its latest at `atMs`. Each carries its own `atMs`. */
   readonly observations: readonly NodeObservation[]
-  /** In the moment of one group of several: members of the cluster that the group may name, though they do not belong to it. */
+  /** In the moment of one group of several: members of the cluster that the group may name, though they do not belong to it. Left out if the cluster is stopped. */
   readonly outsiders?: readonly ExpectedMember[]
 }
 

@@ -5,6 +5,7 @@ import { earlierOfRow, NOTHING_EARLIER, type Earlier } from './earlier'
 import { blankRow, EMPTY_TABLE, isInFlux, partOf, tableAt, type Census, type GroupRow, type GroupTable, type Judged, type Verdict } from './group-table'
 import { takesWrites, tellsOfSeveral } from './groups'
 import { isQuiet } from './partition'
+import { isEmptyShard, placementOf, shardTableAt } from './shards/rows'
 import type { ClusterState, GroupCondition, Need, Thresholds } from './types'
 
 /** From the state that needs an operator first to the one that needs none. */
@@ -42,7 +43,8 @@ function rowsOf({ rows }: GroupTable, atMs: number): GroupRow[] {
 }
 
 function take(moment: ClusterMoment, thresholds: Thresholds, before: Census | null): Census | null {
-  const table = tableAt(before?.table ?? EMPTY_TABLE, moment, thresholds.lagEntries)
+  const [placement, last] = [placementOf(moment, before?.placement ?? null), before?.table ?? EMPTY_TABLE]
+  const table = placement === null ? tableAt(last, moment, thresholds.lagEntries) : shardTableAt(last, moment, placement, thresholds.lagEntries)
   const context = contextOf(moment, thresholds)
   const known = before?.context === context ? before : null
   if (known?.table.rows === table.rows && known.named.length >= table.rows.size) return { ...known, moment, table }
@@ -53,11 +55,11 @@ function take(moment: ClusterMoment, thresholds: Thresholds, before: Census | nu
     let verdict = verdicts.get(row.shape)
     if (verdict === undefined) verdicts.set(row.shape, (verdict = known?.verdicts.get(row.shape) ?? verdictOn(row, moment, thresholds)))
     return { row, verdict }
-  })
+  }).filter(({ row, verdict }) => placement === null || !isEmptyShard(placement, row, verdict.state === 'quorate'))
   const ranked = named.toSorted((one, other) => one.verdict.rank - other.verdict.rank || other.row.overLimit - one.row.overLimit)
   const cohorts = new Map<Verdict, GroupRow[]>()
   for (const { row, verdict } of ranked) if (cohorts.get(verdict)?.push(row) === undefined) cohorts.set(verdict, [row])
-  return { moment, table, context, verdicts, named, ranked, cohorts }
+  return { moment, table, placement, context, verdicts, named, ranked, cohorts }
 }
 
 /** By census, the one that was last made of it: deriving, finding events and remembering all ask for the same. */

@@ -5,13 +5,16 @@ import { CONDITIONS, deriveRow } from './census'
 import { briefOf, findingsOf, inFull, issuesIn, needIn, type Derived } from './derive-group'
 import type { Earlier } from './earlier'
 import { sentenceOfAll } from './group-answers'
-import { partOf, type Census, type GroupRow, type Verdict } from './group-table'
+import { partOf, type Census, type GroupRow, type Placement, type Verdict } from './group-table'
 import { GROUP_KINDS, GROUPS_SHOWN_MAX, takesWrites, withoutGroups } from './groups'
 import { issuesOf } from './issues'
 import { GROUPS_NAMED_MAX, inGroups } from './sentence'
+import { briefInShardWords, inShardWords, sentenceOfShards } from './shards/answers'
+import { shardIssuesOf } from './shards/issues'
+import { shardsOf } from './shards/view'
 import { surveyOf, type Survey } from './survey'
 import { assumedLink, nodesOf, topologyOf } from './topology'
-import { GROUP_CONDITIONS, type ClusterDerivation, type GroupTotals, type HealthIssue, type MemberState, type Thresholds, type TopologyNode } from './types'
+import { GROUP_CONDITIONS, type ClusterDerivation, type GroupTotals, type HealthIssue, type MemberState, type Need, type Thresholds, type TopologyNode } from './types'
 import { vitalIssuesOf } from './vital-issues'
 
 export function totalsOf({ cohorts, ranked }: Census): GroupTotals {
@@ -85,6 +88,18 @@ function stateOfAll({ cohorts }: Census, members: Survey): MemberState {
   return all.every(({ state }) => state === 'quorate') && members.voters.every(({ answering }) => answering) ? 'quorate' : 'at-risk'
 }
 
+/** Adds what the table, the moves and the transactions say. `needWith` judges the issues of the whole cluster. */
+function withShards(general: ClusterDerivation, census: Census, placement: Placement, survey: Survey, needWith: (issues: readonly HealthIssue[]) => Need): ClusterDerivation {
+  const shards = shardsOf(census, placement, general.groups, general.atMs, survey.thresholds.staleAfterMs)
+  const own = shardIssuesOf(shards, general.clusterId, survey.voices.filter(({ answering }) => !answering).map(({ id }) => id))
+  const issues = [...general.issues.map((issue) => ({ ...issue, sentence: inShardWords(issue.sentence) })), ...own]
+  const isStarting = general.state !== 'no-quorum' && shards.groups.some(({ state }) => state === 'starting')
+  return {
+    ...general, shards, issues, need: needWith(issues), state: isStarting ? 'starting' : general.state,
+    groups: general.groups.map(briefInShardWords), sentence: sentenceOfShards(shards, general.sentence, own),
+  }
+}
+
 export function deriveAll(census: Census, asOfMs: number, thresholds: Thresholds, earlier: Earlier): ClusterDerivation {
   const { moment, ranked } = census
   const derived = new Map<GroupRow, Derived>()
@@ -99,9 +114,13 @@ export function deriveAll(census: Census, asOfMs: number, thresholds: Thresholds
   ]
   const state = stateOfAll(census, survey)
   const whole = { ...worst, earlier: { ...worst.earlier, strainedSinceMs: earlier.strainedSinceMs } }
-  const need = needIn(whole, issues)
-  return {
-    clusterId: moment.clusterId, atMs: asOfMs, ...inFull(worst), groupId: row.groupId, state, need: need === 'well' && state === 'at-risk' ? 'watch' : need,
+  const needWith = (found: readonly HealthIssue[]): Need => {
+    const need = needIn(whole, found)
+    return need === 'well' && state === 'at-risk' ? 'watch' : need
+  }
+  const general = {
+    clusterId: moment.clusterId, atMs: asOfMs, ...inFull(worst), groupId: row.groupId, state, need: needWith(issues),
     sentence: sentenceOfAll(census, findingsOf(whole, issues), briefOf(row.groupId, worst, verdict.need), survey), topology, issues, groups, totals,
   }
+  return census.placement === null ? general : withShards(general, census, census.placement, survey, needWith)
 }

@@ -7,6 +7,7 @@ import { earlierOf, type Earlier } from './earlier'
 import { onlyGroupId } from './groups'
 import { recall } from './remember'
 import { behindSentence } from './sentence'
+import { briefInShardWords, inShardWords } from './shards/answers'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import { topologyOf } from './topology'
 import type { ClusterDerivation, Thresholds } from './types'
@@ -56,5 +57,7 @@ export function deriveOne(groupId: string, moment: ClusterMoment, thresholds: Th
   const found = census.named.find(({ row }) => row.groupId === groupId)
   if (found === undefined) return null
   const derived = deriveRow(found.row, moment, moment.atMs, thresholds, earlier)
-  return { moment: derived.survey.moment, derivation: { ...asCluster(derived), groupId, groups: [briefOf(groupId, derived, found.verdict.need)] } }
+  const [own, brief] = [asCluster(derived), briefOf(groupId, derived, found.verdict.need)]
+  const words = found.row.isOfShards && { sentence: inShardWords(own.sentence), groups: [briefInShardWords(brief)] }
+  return { moment: derived.survey.moment, derivation: { ...own, groupId, groups: [brief], ...words } }
 }

@@ -1,7 +1,7 @@
 import { isUnknown } from '../observation'
 import { leaderText, membersText } from './matrix'
 import type { Survey } from './survey'
-import { fenceLabel, fenceText, isOrdered, nameOf } from './survey'
+import { fenceLabel, fenceText, isJoining, isOrdered, nameOf } from './survey'
 import type { Disagreement } from './types'
 
 type Views = Map<string, string[]>
@@ -34,7 +34,7 @@ export function disagreementsOf(survey: Survey): Disagreement[] {
   const members: Views = new Map<string, string[]>()
   const fences = new Map<string, Views>()
   // A member that was left out is the last to hear of it.
-  for (const { id, group } of survey.lineup?.members ?? survey.voices) {
+  for (const { id, group } of survey.lineup?.members ?? survey.voices.filter((voice) => !isJoining(voice))) {
     if (group === null) continue
     const word = leaderText(survey, group)
     if (!isUnknown(word)) tell(leader, word, id)

@@ -7,6 +7,8 @@ import { isInFlux, partOf, type Census, type GroupRow } from './group-table'
 import { takesWrites, withoutGroups } from './groups'
 import { marginOf, stateOf } from './margin'
 import { GROUPS_NAMED_MAX, inGroups, sentence, servingInWords } from './sentence'
+import { inShardWords } from './shards/answers'
+import { tableDrafts } from './shards/events'
 import { nameOf } from './survey'
 import { DEFAULT_THRESHOLDS } from './thresholds'
 import type { ClusterEvent, Thresholds } from './types'
@@ -37,7 +39,7 @@ function changesBetween(before: Census, after: Census): GroupRow[][] {
   const changes = new Map<string, GroupRow[]>()
   for (const { row } of after.ranked) {
     const was = before.table.rows.get(row.groupId)
-    if (was === undefined || (isInFlux(was, before.moment.atMs) && !before.verdicts.has(was.shape)) || (isSameContext && was.shape === row.shape && was.fences === row.fences)) continue
+    if (was === undefined || (isInFlux(was, before.moment.atMs) && !before.verdicts.has(was.shape)) || (row.isOfShards && !before.named.some((each) => each.row === was)) || (isSameContext && was.shape === row.shape && was.fences === row.fences)) continue
     const key = `${numbers.get(was.shape)} ${numbers.get(row.shape)} ${was.fences === row.fences}`
     if (changes.get(key)?.push(row) === undefined) changes.set(key, [row])
   }
@@ -77,5 +79,6 @@ export function eventsBetween(
   const isOne = before === null && after === null
   const whole = isOne ? pairOf(previous, next, thresholds, earlier) : pairOf(withoutGroups(previous), withoutGroups(next), thresholds, earlier)
   const drafts = isOne ? [...memberDrafts(whole, 'both'), ...groupDrafts(whole)] : [...memberDrafts(whole, 'members'), ...(before && after ? draftsOfGroups(before, after, thresholds, earlier) : [])]
-  return drafts.map((each) => ({ atMs: next.atMs, clusterId: next.clusterId, ...each }))
+  const told = after?.placement ? [...drafts.map((each) => ({ ...each, sentence: inShardWords(each.sentence) })), ...tableDrafts(before?.placement?.table, after.placement.table)] : drafts
+  return told.map((each) => ({ atMs: next.atMs, clusterId: next.clusterId, ...each }))
 }

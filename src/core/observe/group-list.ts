@@ -4,6 +4,7 @@ import { censusOf, CONDITIONS, deriveRow } from './census'
 import { briefOf } from './derive-group'
 import type { Earlier } from './earlier'
 import type { Judged } from './group-table'
+import { briefInShardWords } from './shards/answers'
 import type { ClusterDerivation, GroupBrief, GroupCondition, Thresholds } from './types'
 
 export interface GroupQuery {
@@ -32,7 +33,10 @@ export function listGroups({ text, only, order, offset, limit, held }: GroupQuer
   const matching = all.filter(({ row, verdict }) => (only === null || CONDITIONS[only](verdict)) && (wanted === '' || row.groupId.toLowerCase().includes(wanted)))
   const page = matching.slice(offset, offset + limit)
   const missing = new Set(held.filter((groupId) => !page.some(({ row }) => row.groupId === groupId)))
-  const brief = ({ row, verdict }: Judged): GroupBrief => briefOf(row.groupId, deriveRow(row, moment, moment.atMs, thresholds, earlier), verdict.need)
+  const brief = ({ row, verdict }: Judged): GroupBrief => {
+    const found = briefOf(row.groupId, deriveRow(row, moment, moment.atMs, thresholds, earlier), verdict.need)
+    return row.isOfShards ? briefInShardWords(found) : found
+  }
   return { matching: matching.length, rows: page.map(brief), held: missing.size === 0 ? [] : all.filter(({ row }) => missing.has(row.groupId)).map(brief) }
 }
 

@@ -3,7 +3,7 @@
  * one of them is derived for all.
  */
 import { toJson } from '../base'
-import { isUnknown, knownOr, type ClusterMoment, type ExpectedMember, type GroupKind, type GroupObservation, type NodeObservation } from '../observation'
+import { isUnknown, knownOr, type ClusterMoment, type ExpectedMember, type GroupKind, type GroupObservation, type NodeObservation, type PlacementObservation } from '../observation'
 import { dataGroups } from './groups'
 import { distanceBehind } from './lag-readings'
 import { knownData, NOTHING_KNOWN, type KnownData } from './lost-data'
@@ -32,6 +32,8 @@ export interface GroupRow {
   readonly known: KnownData
   /** When a member began or ceased to tell of the group, while other members that answer have not followed yet; else null. */
   readonly unevenSinceMs: number | null
+  /** The group belongs to a sharded cluster. */
+  readonly isOfShards?: true
 }
 
 export interface GroupTable {
@@ -71,7 +73,8 @@ export function partOf(moment: ClusterMoment, row: GroupRow): ClusterMoment {
     const word = row.words[row.ids.indexOf(observation.nodeId)]
     return { ...observation, groups: word ? [word] : [] }
   })
-  return { ...moment, expected: [...known, ...named], observations, ...(row.kind === 'watchers' && { outsiders: moment.expected.filter(({ id }) => !row.ids.includes(id)) }) }
+  const isRunning = row.isOfShards === true && moment.observations.some(({ reachability }) => reachability === 'ok')
+  return { ...moment, expected: [...known, ...named], observations, ...((row.kind === 'watchers' || isRunning) && { outsiders: moment.expected.filter(({ id }) => !row.ids.includes(id)) }) }
 }
 
 /** Finds the members and outlines again. Returns null if the group is gone: nobody speaks of it, and none of its members is silent. */
@@ -83,11 +86,16 @@ function outlined(row: GroupRow, silent: ReadonlySet<string>, outlineOf: (word: 
   if (members.size === 0) return null
   const ids = [...members].sort()
   const words = ids.map((id) => row.words[row.ids.indexOf(id)] ?? null)
-  const fences = words.map((word) => (word === null || isUnknown(word.fence) ? -1n : word.fence.value))
-  const texts = words.map((word, at) => (word === null ? '' : `${fences.filter((other) => other < (fences[at] ?? 0n)).length} ${hasPlainRule(word) ? outlineOf(word) : toJson(word)}`))
   const kind = said.length === 0 ? row.kind : (said[0]?.kind ?? 'data')
   const isUneven = ids.some((id, at) => words[at] === null && !silent.has(id))
-  return { ...row, kind, ids, words, unevenSinceMs: isUneven ? row.unevenSinceMs : null, fences: fences.join(), outlines: [kind, ...ids, ...texts].join('\n'), shape: '' }
+  return withOutlines({ ...row, kind, ids, words, unevenSinceMs: isUneven ? row.unevenSinceMs : null }, outlineOf)
+}
+
+function withOutlines(row: GroupRow, outlineOf: (word: GroupObservation) => string): GroupRow {
+  const { kind, ids, words } = row
+  const fences = words.map((word) => (word === null || isUnknown(word.fence) ? -1n : word.fence.value))
+  const texts = words.map((word, at) => (word === null ? '' : `${fences.filter((other) => other < (fences[at] ?? 0n)).length} ${hasPlainRule(word) ? outlineOf(word) : toJson(word)}`))
+  return { ...row, fences: fences.join(), outlines: [kind, ...ids, ...texts].join('\n'), shape: '' }
 }
 
 function entriesBehind(leader: GroupObservation, id: string, word: GroupObservation | null): number {
@@ -115,6 +123,10 @@ function marked(row: GroupRow, moment: ClusterMoment, lagEntries: number): Group
   if (row.shape !== '' && marks === row.marks && overLimit === row.overLimit && known === row.known) return row
   return { ...row, everLed, known, overLimit, marks, shape: marks === '' ? row.outlines : `${marks}\n${row.outlines}` }
 }
+
+/** The row of a group whose members are known from elsewhere. */
+export const rowOf = (before: GroupRow, ids: GroupRow['ids'], words: GroupRow['words'], moment: ClusterMoment, lagEntries: number): GroupRow =>
+  marked(withOutlines({ ...before, ids, words }, outliner(digestOf)), moment, lagEntries)
 
 /** Calls `put` with each word that is not the very word of before, and with null for each group that is no longer told. */
 function eachChange(was: readonly GroupObservation[], is: readonly GroupObservation[], put: (groupId: string, word: GroupObservation | null) => void): void {
@@ -175,10 +187,18 @@ export interface Judged {
   readonly verdict: Verdict
 }
 
+/** The newest table of a sharded cluster, with the member that told it and when. */
+export interface Placement extends PlacementObservation {
+  readonly by: string
+  readonly atMs: number
+}
+
 /** All groups of a cluster at one moment. */
 export interface Census {
   readonly moment: ClusterMoment
   readonly table: GroupTable
+  /** Null unless the cluster is sharded. */
+  readonly placement: Placement | null
   /** Everything but the shape on which a verdict depends, as text. */
   readonly context: string
   readonly verdicts: ReadonlyMap<string, Verdict>

@@ -10,7 +10,7 @@ import { primaryIssues, whyPrimaryStopped } from './primary'
 import { CONSOLE, lossInWords, sentence } from './sentence'
 import { tooFewFor } from './store'
 import type { Survey, Voice } from './survey'
-import { nameOf } from './survey'
+import { isJoining, nameOf } from './survey'
 import { figure } from './topology'
 import type { ClusterState, Disagreement, FollowerLag, HealthIssue, QuorumMargin, TopologyLink } from './types'
 import { splitViews, whyViewStopped } from './view-words'
@@ -172,7 +172,7 @@ function replicationLag({ survey, lag }: IssueInput): HealthIssue[] {
   const limit = survey.thresholds.lagEntries
   return lag.flatMap((each): HealthIssue[] => {
     if (isUnknown(each.entries) || each.entries <= BigInt(Math.floor(limit)) || survey.byId.get(each.nodeId)?.answering !== true) return []
-    if (isCutFromLeader(survey, each.nodeId) || isCutBetween(survey, each.nodeId, each.by) || isApart(survey, survey.byId.get(each.nodeId))) return []
+    if (isCutFromLeader(survey, each.nodeId) || isCutBetween(survey, each.nodeId, each.by) || isApart(survey, survey.byId.get(each.nodeId)) || isJoining(survey.byId.get(each.nodeId))) return []
     const value = Number(each.entries)
     return [{
       key: `replication-lag:${each.nodeId}`, code: 'replication-lag', severity: 'warning', clusterId: survey.moment.clusterId, nodeId: each.nodeId, by: [each.by],

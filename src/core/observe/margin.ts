@@ -63,7 +63,8 @@ export function stateOf(survey: Survey, earlier: { readonly everLed: boolean }):
   const isNew = survey.lineup?.fence.value === 0n || (deciders !== null && !hasBeenLed(deciders.moment))
   if (isNew && !voters.some((voice) => isKnownDown(voice, true))) return 'starting'
   if (quorum) return isWhole(survey) && faultyAtLeast(accusationsOf(survey), agreeingIn(survey)) === 0 && survey.lost.size === 0 ? 'quorate' : 'at-risk'
-  if (voters.every((voice) => !voice.stale && voice.observation?.reachability === 'stopped')) return 'stopped'
+  // A group whose members were stopped while the rest of its cluster runs has lost its quorum.
+  if (survey.moment.outsiders === undefined && voters.every((voice) => !voice.stale && voice.observation?.reachability === 'stopped')) return 'stopped'
   // A member that has lost its majority says so after seconds. Until then, nobody confirms its view.
   if (survey.view !== null || voters.every((voice) => voice.stale)) return 'unknown'
   const answering = voters.filter((voice) => voice.answering).length

@@ -12,7 +12,7 @@ const isEqual = <Value>(one: Measured<Value>, other: Measured<Value>, equals: (o
 /** By these rules the state of a group does not depend on its figures. */
 export const hasPlainRule = ({ rule = 'majority', route }: GroupObservation): boolean => route === undefined && typeof rule === 'string' && rule !== 'byzantine'
 
-const COMPARED_APART: ReadonlySet<string> = new Set(['groupId', 'log', 'peers', 'role', 'leaderId', 'fence', 'members'] satisfies (keyof GroupObservation)[])
+const COMPARED_APART: ReadonlySet<string> = new Set(['groupId', 'log', 'peers', 'role', 'leaderId', 'fence', 'members', 'shard', 'placement'] satisfies (keyof GroupObservation)[])
 
 /** Compares all other fields by identity, so that a field that is added later counts, too. */
 function hasFieldsOf(one: GroupObservation, other: GroupObservation): boolean {
@@ -34,7 +34,7 @@ export function outliner(shorten = (text: string): string => text): (word: Group
   return (word) => {
     const known = recent.find((each) => hasSameOutline(each.word, word))
     if (known !== undefined) return known.text
-    const { groupId: _id, log: _log, peers: _peers, fence, ...rest } = word
+    const { groupId: _id, log: _log, peers: _peers, shard: _shard, placement: _placement, fence, ...rest } = word
     const text = shorten(toJson({ ...rest, fence: isUnknown(fence) ? fence : { kind: fence.kind } }))
     if (recent.unshift({ word, text }) > COMPARED_MAX) recent.pop()
     return text

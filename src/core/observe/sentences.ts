@@ -6,6 +6,7 @@
  * Numbers that decide between singular and plural come as numbers. A fence travels as text, for it may exceed 2^53.
  */
 import { GROUP_SENTENCES } from './group-sentences'
+import { SHARD_SENTENCES } from './shards/sentences'
 
 const FENCED = ['leader', 'fenceKey', 'fence'] as const
 const COUNTS = ['answering', 'agreeing', 'voters'] as const
@@ -103,6 +104,7 @@ export const SENTENCES = {
   'state.behind.last-seen': ['forMs', 'lastKey'],
 
   ...GROUP_SENTENCES,
+  ...SHARD_SENTENCES,
   // Events that earlier versions recorded have this key.
   'group.says': ['groupKey', 'group'],
   'refill.others': [],

@@ -119,6 +119,9 @@ export const leads = ({ role, rule }: Pick<GroupObservation, 'role' | 'rule'>): 
 /** A standby that gets data from a source which nobody can ask. There is a primary somewhere, then. */
 export const isFedFromAfar = ({ leaderId }: GroupObservation): boolean => isUnknown(leaderId) && leaderId.unknown === 'unreachable'
 
+/** A replica that a group of a sharded cluster takes in. It is expected to lag, and to know no leader yet. */
+export const isJoining = (voice: Voice | undefined): boolean => voice?.voter === false && voice.group?.shard !== undefined
+
 /** All members but those that only vote on who belongs. */
 export const holdersIn = ({ voices, lineup }: Survey): readonly Voice[] => (lineup === null ? voices : voices.filter((voice) => !lineup.witnesses.includes(voice)))
 

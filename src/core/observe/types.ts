@@ -1,6 +1,7 @@
 /** What the pure derivations make of a ClusterMoment. Screens, alerts and the command line show these and derive nothing else. */
 import type { Claim, EngineRuleCode, Fence, GroupKind, Lag, Measured, Position, Reachability, Role, Route, Stage, StoreObservation, SyncState } from '../observation'
 import type { MetricName } from './metrics'
+import type { ShardsDerivation } from './shards/types'
 
 /**
  * quorate: every voter takes part, as built · at-risk: a quorum holds, but a voter is missing or cannot be
@@ -136,6 +137,7 @@ export type IssueCode =
   | 'data-lost' | 'node-failed' | 'member-damaged' | 'link-failed' | 'high-latency' | 'low-availability' | 'no-leader' | 'members-disagree'
   | 'quorum-at-risk' | 'quorum-lost' | 'replication-lag' | 'engine-alarm' | 'misbehaviour' | 'host-away' | 'host-disk' | 'host-memory' | 'host-cpu' | 'host-clock'
   | 'leader-changes' | 'slow-disk' | 'quota' | 'certificate-expiry' | 'clock-offset' | 'two-primaries' | 'standby-astray' | EngineRuleCode
+  | 'transaction-in-doubt' | 'saga-stuck' | 'move-waits' | 'move-taken-back' | 'group-over-bound'
 
 export type Severity = 'info' | 'warning' | 'critical'
 
@@ -299,6 +301,8 @@ export interface ClusterDerivation extends Omit<GroupDerivation, 'groupId' | 'st
   readonly groupId?: string
   /** Left out if there is only one group. */
   readonly totals?: GroupTotals
+  /** Only of a sharded cluster whose table is known. */
+  readonly shards?: ShardsDerivation
 }
 
 /** Proof that acknowledged data is lost. */
@@ -344,7 +348,7 @@ export interface ClusterEvent {
   readonly kind:
     | 'leader-elected' | 'leader-lost' | 'election-started' | 'epoch-changed' | 'role-changed' | 'node-down' | 'node-up'
     | 'member-added' | 'member-removed' | 'link-down' | 'link-up' | 'quorum-lost' | 'quorum-regained' | 'alarm-raised' | 'alarm-cleared'
-    | 'no-leader' | 'version-changed' | 'disagreement' | 'agreement' | 'misbehaviour' | 'data-lost'
+    | 'no-leader' | 'version-changed' | 'disagreement' | 'agreement' | 'misbehaviour' | 'data-lost' | 'groups-changed' | 'slots-moved'
   readonly severity: Severity
   readonly sentence: Sentence
 }

@@ -4,6 +4,7 @@
  */
 import { GROUPS_IN_ENGLISH } from './group-sentences'
 import type { SentenceKey } from './sentences'
+import { SHARDS_IN_ENGLISH } from './shards/sentences'
 import type { Sentence } from './types'
 
 type Parameters = Sentence['parameters']
@@ -101,6 +102,7 @@ export const ENGLISH = {
   'state.behind.last-seen': 'This console is behind. What it shows is {forMs} old; the cluster was last seen {lastKey}.',
 
   ...GROUPS_IN_ENGLISH,
+  ...SHARDS_IN_ENGLISH,
   'group.says': 'Group {group}: {groupKey}',
   'refill.others': 'the others to say where they are',
   'refill.view': 'a later view',
@@ -336,7 +338,7 @@ const COUNTED = ['count', 'answering', 'agreeing', 'voters'] as const
 export const counted = (parameters: Parameters): number | undefined => COUNTED.map((name) => parameters[name]).find((value) => typeof value === 'number')
 
 /** Parameters that count groups, of which there may be thousands. */
-const TALLIES = ['count', 'going', 'total', 'more']
+const TALLIES = ['count', 'going', 'total', 'more', 'slots']
 
 /** "4,180". */
 export const countInWords = (count: number): string => String(count).replaceAll(/\B(?=(\d{3})+$)/g, ',')

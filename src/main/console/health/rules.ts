@@ -31,6 +31,11 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
   rule('quota', 0, 5_000, true, { value: DEFAULT_THRESHOLDS.quotaShare, unit: 'share' }),
   rule('certificate-expiry', 0, 5_000, true, { value: DEFAULT_THRESHOLDS.certificateDays, unit: 'days' }),
   rule('clock-offset', 1_500, 5_000, true, { value: DEFAULT_THRESHOLDS.clockOffsetMs, unit: 'ms' }),
+  rule('transaction-in-doubt', 1_000, 2_000, true),
+  rule('saga-stuck', 3_000, 2_000, true),
+  rule('move-waits', 5_000, 2_000, true),
+  rule('move-taken-back', 0, 2_000, true),
+  rule('group-over-bound', 5_000, 2_000, false),
   // Its members are told as failed, too.
   rule('host-away', 5_000, 5_000, false),
   rule('host-disk', 5_000, 60_000, true, { value: DEFAULT_THRESHOLDS.hostDiskShare, unit: 'share' }),

@@ -9,7 +9,7 @@ import { isAlike, outliner, wordsOfOutline, type ClusterDerivation } from '../..
 /** By outline, then by shelf, then by the key of a group: the value of its fence. A change copies one shelf, not all groups. */
 type Crowd = Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, string>>>>>>
 
-/** With a crowd, `groups` holds only the words whose figures are kept. */
+/** With a crowd, `groups` holds only the words whose figures are kept. A sharded cluster has a few dozen groups at most, and keeps all. */
 export type Recorded = NodeObservation & { readonly crowd?: Crowd }
 
 const SHELVES = 16
@@ -46,7 +46,7 @@ export class Crowds {
     const isAsBefore = (word: GroupObservation, was: GroupObservation | undefined): boolean => word.groupId === was?.groupId && isAlike(was, word)
     const crowd = before?.words.length === words.length && words.every((word, at) => isAsBefore(word, before.words[at])) ? before.crowd : crowdOf(words)
     this.last.set(nodeId, { words, crowd })
-    return { ...observation, groups: words.filter(({ groupId }) => withFigures.has(groupId)), crowd }
+    return { ...observation, groups: words.filter(({ groupId, shard, placement }) => withFigures.has(groupId) || shard !== undefined || placement !== undefined), crowd }
   }
 }
 

@@ -114,6 +114,7 @@ export function isTurn(before: Recorded, after: Recorded): boolean {
     const was = before.groups[i]
     if (was === undefined || was === group) return was === undefined
     return was.role !== group.role || was.fence !== group.fence || was.leaderId !== group.leaderId || was.members !== group.members
+      || was.placement?.table !== group.placement?.table || was.shard?.preparedCount !== group.shard?.preparedCount
   })
   return groups || after.links.some((link, i) => link.connected !== before.links[i]?.connected)
 }

@@ -2,7 +2,7 @@
 import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
 import type { AlertState } from '../../../contract/health'
 import { isUnknown, knownOr, VITAL_NAMES, type Measured, type NodeObservation, type VitalName } from '../../../core/observation'
-import { asOf, WORST_FIRST, type ClusterDerivation, type FollowerLag, type GroupBrief, type GroupDerivation, type GroupTotals } from '../../../core/observe'
+import { asOf, isMoveOver, isSagaOver, WORST_FIRST, type ClusterDerivation, type FollowerLag, type GroupBrief, type GroupDerivation, type GroupTotals, type ShardGroup, type ShardsDerivation } from '../../../core/observe'
 import type { Family, Labels, Line } from './text'
 
 export interface Scraped {
@@ -58,6 +58,9 @@ const ofShares = (read: (share: GroupTotals['members'][number]) => Value): Read 
   return share && read(share)
 })(cluster)
 
+const ofShards = (read: (shards: ShardsDerivation) => readonly Line[]): Read => ({ now }) => (now?.shards === undefined || now.shards.isStale ? [] : read(now.shards))
+const ofShardGroups = (read: (group: ShardGroup) => Value): Read => ofShards(({ groups }) => groups.map((group) => [{ group: String(group.id) }, read(group)]))
+
 /** Of a silent follower its leader repeats what it knew last. */
 const ofLag = (read: (lag: FollowerLag) => Value): Read => ofGroups(({ lag }, cluster) =>
   lag.filter(({ by, silentForMs }) => answers(cluster, by) && knownOr(silentForMs, 0) <= cluster.staleAfterMs).map((each) => [{ ...memberLabels(each), stage: each.stage }, read(each)]))
@@ -100,6 +103,12 @@ const TABLE: readonly (readonly [name: string, help: string, read: Read])[] = [
   ['cluster_groups', 'How many groups of each kind the cluster has, if it has several.', ({ now }) => now?.totals?.kinds.map(({ kind, total }) => [{ kind }, total]) ?? []],
   ['cluster_ailing_groups', 'How many groups are in each condition. A group can be in several.', ({ now }) => Object.entries(now?.totals?.conditions ?? {}).map(([condition, count]) => [{ condition }, count])],
   ['cluster_alerts_firing', 'How many alerts of a rule fire, silenced ones included.', alertLines],
+  ['cluster_moving_slots', 'How many slots of a sharded cluster move, or wait for their move.', ofShards(({ moves }) => [[{}, moves.reduce((sum, move) => sum + (isMoveOver(move) ? 0 : move.slotCount), 0)]])],
+  ['cluster_transactions_in_doubt', 'How many transactions at least hold keys and wait for their outcome.', ofShards(({ inDoubtCount }) => [[{}, inDoubtCount]])],
+  ['cluster_unfinished_sagas', 'How many sagas at least run or turn back.', ofShards(({ sagas }) => [[{}, sagas.filter((saga) => !isSagaOver(saga)).length]])],
+  ['group_slots', 'How many slots a group of a sharded cluster owns.', ofShardGroups(({ slotCount }) => slotCount)],
+  ['group_keys', 'How many keys a group of a sharded cluster holds.', ofShardGroups(({ keys }) => keys)],
+  ['group_data_bytes', 'The size of the keys and values of a group of a sharded cluster.', ofShardGroups(({ bytes }) => bytes)],
   ['group_can_lose_members', 'How many more voters of the group may fail before its writes stop.', ofGroups(({ margin }) => [[{}, margin.canLose]])],
   ['group_voters', 'How many members vote.', ofGroups(({ margin }) => [[{}, margin.voters || null]])],
   ['group_voters_agreeing', 'How many voters answer, and agree on the leader and the epoch.', ofGroups((group) => [[{}, isHeard(group) ? group.margin.agreeing : null]])],

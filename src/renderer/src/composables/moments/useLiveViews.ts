@@ -14,6 +14,7 @@ const LATE_MS = 6_000
 /** Whether more than figures changed. A patch leaves the parts that it does not change identical. */
 const isNews = (before: ClusterDerivation, after: ClusterDerivation): boolean =>
   differ([before], [after], ['state', 'need', 'margin', 'totals']) || differ(before.issues, after.issues, ['key']) || differ(before.topology.links, after.topology.links, ['state'])
+  || before.shards?.table !== after.shards?.table
   || differ(before.topology.nodes, after.topology.nodes, ['id', 'role', 'fence', 'reachability', 'stale', 'voter', 'half', 'place', 'domain'])
 
 export function useLiveViews(): ReadonlyMap<string, ClusterView> {

@@ -73,6 +73,7 @@ export const KIND_GROUPS = {
   members: ['node-down', 'node-up', 'node-ended', 'member-added', 'member-removed', 'version-changed'],
   links: ['link-down', 'link-up'],
   quorum: ['quorum-lost', 'quorum-regained', 'disagreement', 'agreement', 'misbehaviour', 'data-lost'],
+  shards: ['groups-changed', 'slots-moved'],
   alarms: ['alarm-raised', 'alarm-cleared', 'alert-fired', 'alert-resolved', 'alert-acknowledged', 'alert-silenced', 'alert-unsilenced'],
   faults: ['fault-injected', 'fault-removed', 'fault-healed', 'fault-node-ended'],
   operations: [

@@ -85,12 +85,14 @@ export default {
   alerts: {
     severity: { info: 'info', warning: 'warning', critical: 'critical' },
     codes: {
+      'transaction-in-doubt': 'Transaction in doubt', 'saga-stuck': 'Saga stuck', 'move-waits': 'Move waits', 'move-taken-back': 'Move taken back', 'group-over-bound': 'Group above the bound',
       'two-primaries': 'Two primaries', 'standby-astray': 'Standby does not follow',
       'leader-changes': 'Frequent leader changes', 'slow-disk': 'Slow disk', quota: 'Running out of space', 'certificate-expiry': 'Certificate expires', 'clock-offset': 'Clock of a member is off',
       'node-failed': 'Node failed', 'member-damaged': 'Member damaged', 'data-lost': 'Data lost', 'link-failed': 'Link failed', 'high-latency': 'High latency', 'low-availability': 'Low availability', 'no-leader': 'No leader', 'members-disagree': 'Members disagree',
       'quorum-at-risk': 'Quorum at risk', 'quorum-lost': 'Quorum lost', 'replication-lag': 'Replication lag', 'host-away': 'Host not reached', 'host-disk': 'Disk of a host nearly full', 'host-memory': 'Host short of memory', 'host-cpu': 'Host short of CPU', 'host-clock': 'Clock of a host is off', 'engine-alarm': 'Alarm of the engine', misbehaviour: 'Protocol broken',
     },
     codeHints: {
+      'transaction-in-doubt': 'It holds keys, and its outcome is not known.', 'saga-stuck': 'A step can be neither done nor undone.', 'move-waits': 'Slots wait for a group or a transaction.', 'move-taken-back': 'A move of slots failed.', 'group-over-bound': 'It has a tenth more slots than the mean.',
       'two-primaries': 'More than one member takes writes as primary.', 'standby-astray': 'A standby answers, and gets nothing from the primary.',
       'leader-changes': 'Counted over 15 minutes.', 'slow-disk': 'Most flushes are slow for seconds, or one hangs.', quota: 'A database nears its quota, or a disk is full.', 'certificate-expiry': 'Nobody can connect after that.', 'clock-offset': 'It differs from the clock of this computer.',
       'node-failed': 'A member does not answer.', 'member-damaged': 'A member cannot trust its own data.', 'data-lost': 'A member proves that committed entries are missing.', 'link-failed': 'A member hears nothing from another.', 'high-latency': 'An answer or a round trip takes too long.', 'low-availability': 'Too few members answer.',
@@ -104,13 +106,13 @@ export default {
     truncated: 'The file holds only part of the events. Narrow the filters to export the rest.', unavailable: 'Events cannot be read', none: 'Nothing has happened yet', noneHint: 'Elections, failures, faults and alerts are listed here as they happen.',
     alerts: { 'alert-fired': 'Alert: {what}', 'alert-resolved': 'Resolved: {what}', 'alert-acknowledged': 'Acknowledged: {what}', 'alert-silenced': 'Silenced: {what}', 'alert-unsilenced': 'Silence ended: {what}' },
     noneMatch: 'No event matches the filters', keys: { filter: 'Filter by text', pause: 'Pause or resume the list' },
-    groups: { leadership: 'Leadership', members: 'Members', links: 'Links', quorum: 'Quorum', alarms: 'Alarms', faults: 'Faults', operations: 'Operations' },
+    groups: { leadership: 'Leadership', members: 'Members', links: 'Links', quorum: 'Quorum', shards: 'Shards', alarms: 'Alarms', faults: 'Faults', operations: 'Operations' },
     kinds: {
       'leader-elected': 'leader elected', 'leader-lost': 'leader lost', 'election-started': 'election', 'epoch-changed': 'epoch', 'role-changed': 'role', 'node-down': 'node down', 'node-up': 'node up', 'node-ended': 'process ended',
       'member-added': 'member added', 'member-removed': 'member removed', 'link-down': 'link down', 'link-up': 'link up', 'quorum-lost': 'quorum lost', 'no-leader': 'no leader', 'quorum-regained': 'quorum regained', 'alarm-raised': 'alarm raised',
       'alarm-cleared': 'alarm cleared', 'version-changed': 'version', disagreement: 'disagreement', agreement: 'agreement', misbehaviour: 'lie', 'data-lost': 'data lost', 'operation-members-changed': 'members changed', 'operation-options-changed': 'options changed', 'operation-member-trusted': 'trusted again', 'alert-fired': 'alert', 'alert-resolved': 'alert resolved', 'alert-acknowledged': 'alert acknowledged', 'alert-silenced': 'alert silenced', 'alert-unsilenced': 'silence ended', 'fault-node-ended': 'process ended', 'fault-injected': 'fault', 'fault-removed': 'fault undone', 'fault-healed': 'healed',
       'operation-cluster-created': 'created', 'operation-cluster-attached': 'attached', 'operation-cluster-started': 'started', 'operation-cluster-stopped': 'stopped', 'operation-load-started': 'load started', 'operation-load-stopped': 'load stopped',
-      'console-started': 'console started', 'console-stopped': 'console stopped', 'console-gap': 'console away',
+      'groups-changed': 'groups', 'slots-moved': 'move', 'console-started': 'console started', 'console-stopped': 'console stopped', 'console-gap': 'console away',
     },
   },
   lab: {

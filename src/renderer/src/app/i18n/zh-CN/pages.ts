@@ -88,12 +88,14 @@ export default {
   alerts: {
     severity: { info: '信息', warning: '警告', critical: '严重' },
     codes: {
+      'transaction-in-doubt': '事务悬而未决', 'saga-stuck': 'Saga 受阻', 'move-waits': '迁移在等待', 'move-taken-back': '迁移已撤回', 'group-over-bound': '组超出上限',
       'two-primaries': '两个主节点', 'standby-astray': '备库未跟随',
       'leader-changes': '领导者频繁更换', 'slow-disk': '磁盘缓慢', quota: '空间即将用尽', 'certificate-expiry': '证书即将到期', 'clock-offset': '成员时钟偏差',
       'node-failed': '节点故障', 'member-damaged': '成员数据损坏', 'data-lost': '数据丢失', 'link-failed': '链路故障', 'high-latency': '高延迟', 'low-availability': '可用性低', 'no-leader': '没有领导者', 'members-disagree': '成员意见不一',
       'quorum-at-risk': '法定人数有风险', 'quorum-lost': '失去法定人数', 'replication-lag': '复制延迟', 'host-away': '主机未连接', 'host-disk': '主机磁盘将满', 'host-memory': '主机内存不足', 'host-cpu': '主机 CPU 不足', 'host-clock': '主机时钟偏差', 'engine-alarm': '引擎告警', misbehaviour: '违反协议',
     },
     codeHints: {
+      'transaction-in-doubt': '它锁定了键，而结果未知。', 'saga-stuck': '某个步骤既无法完成也无法撤销。', 'move-waits': '槽位在等待某个组或事务。', 'move-taken-back': '槽位迁移失败。', 'group-over-bound': '其槽位比平均值多出一成以上。',
       'two-primaries': '不止一个成员在作为主节点接受写入。', 'standby-astray': '备库有应答，但没有从主节点收到数据。',
       'leader-changes': '按 15 分钟统计。', 'slow-disk': '多数刷盘持续数秒缓慢，或有一次刷盘卡住。', quota: '数据库接近配额，或磁盘已满。', 'certificate-expiry': '到期后将无法连接。', 'clock-offset': '与本机时钟不一致。',
       'node-failed': '有成员没有应答。', 'member-damaged': '有成员自身的数据不可信。', 'data-lost': '有成员证明已提交的日志缺失。', 'link-failed': '有成员收不到另一成员的消息。', 'high-latency': '应答或往返耗时过长。', 'low-availability': '应答的成员过少。',
@@ -107,13 +109,13 @@ export default {
     truncated: '事件过多，一个文件放不下；请缩小筛选范围再导出其余部分。', unavailable: '无法读取事件', none: '还没有发生任何事件', noneHint: '选举、故障、注入的故障与告警发生时会列在这里。',
     alerts: { 'alert-fired': '告警：{what}', 'alert-resolved': '已解除：{what}', 'alert-acknowledged': '已确认：{what}', 'alert-silenced': '已静默：{what}', 'alert-unsilenced': '静默结束：{what}' },
     noneMatch: '没有符合筛选条件的事件', keys: { filter: '按文本筛选', pause: '暂停或继续列表' },
-    groups: { leadership: '领导权', members: '成员', links: '链路', quorum: '法定人数', alarms: '告警', faults: '注入故障', operations: '操作' },
+    groups: { leadership: '领导权', members: '成员', links: '链路', quorum: '法定人数', shards: '分片', alarms: '告警', faults: '注入故障', operations: '操作' },
     kinds: {
       'leader-elected': '选出领导者', 'leader-lost': '失去领导者', 'election-started': '选举', 'epoch-changed': '纪元', 'role-changed': '角色', 'node-down': '节点停机', 'node-up': '节点应答', 'node-ended': '进程结束',
       'member-added': '成员加入', 'member-removed': '成员移除', 'link-down': '链路断开', 'link-up': '链路接通', 'quorum-lost': '失去法定人数', 'no-leader': '没有领导者', 'quorum-regained': '恢复法定人数', 'alarm-raised': '引擎告警',
       'alarm-cleared': '引擎告警解除', 'version-changed': '版本', disagreement: '意见不一', agreement: '意见一致', misbehaviour: '说谎', 'data-lost': '数据丢失', 'operation-members-changed': '成员变更', 'operation-options-changed': '选项变更', 'operation-member-trusted': '重新信任', 'alert-fired': '告警', 'alert-resolved': '告警解除', 'alert-acknowledged': '告警已确认', 'alert-silenced': '告警已静默', 'alert-unsilenced': '静默结束', 'fault-node-ended': '进程结束', 'fault-injected': '注入故障', 'fault-removed': '撤销故障', 'fault-healed': '全部修复',
       'operation-cluster-created': '创建', 'operation-cluster-attached': '接入', 'operation-cluster-started': '启动', 'operation-cluster-stopped': '停止', 'operation-load-started': '负载开始', 'operation-load-stopped': '负载停止',
-      'console-started': '控制台启动', 'console-stopped': '控制台停止', 'console-gap': '控制台离线',
+      'groups-changed': '组', 'slots-moved': '迁移', 'console-started': '控制台启动', 'console-stopped': '控制台停止', 'console-gap': '控制台离线',
     },
   },
   lab: {
