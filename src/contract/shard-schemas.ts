@@ -23,6 +23,7 @@ const awaitedTransaction = v.object({ transaction: name })
 export const shardTableSchema: v.GenericSchema<unknown, ShardTable> = v.object({
   version: count, commit: v.picklist(['two-phase', 'three-phase']), nextGroupId: count, nextMoveId: count,
   groups: list(v.object({ id: count, slots, version: count, founders: names, members: names, wanted: names, preferredLeader: name, isLeaving: v.boolean() }), GROUPS_MAX),
+  plan: v.object({ id: count, kind: v.picklist(['create', 'add', 'remove', 'move', 'balance', 'undo']), added: v.nullable(count), removed: v.nullable(count) }),
   moves: list(v.object({
     id: count, slots, from: count, to: count, state: v.picklist(['waiting', 'moving', 'ending', 'done', 'taking-back', 'taken-back']),
     failure: v.nullable(v.picklist(['cancelled', 'no-space', 'too-fast', 'differs', 'group-lost'])),

@@ -7,7 +7,7 @@ export type SlotRanges = string
 export interface ShardEntry {
   readonly id: number
   readonly slots: SlotRanges
-  /** Rises whenever the group gains or loses slots. */
+  /** Rises whenever a move of the group ends, either way. */
   readonly version: number
   /** The members that the group was created with. */
   readonly founders: readonly string[]
@@ -35,6 +35,16 @@ export interface Move {
   readonly failure: MoveFailure | null
 }
 
+/** What an operator asked for last. */
+export interface TablePlan {
+  /** 0 for the first table. It rises with every plan, and when a plan is continued. */
+  readonly id: number
+  readonly kind: 'create' | 'add' | 'remove' | 'move' | 'balance' | 'undo'
+  /** The groups that the plan starts and ends. Null if there is none. */
+  readonly added: number | null
+  readonly removed: number | null
+}
+
 /** Which group owns which slots: one record in the configuration group. */
 export interface ShardTable {
   /** Rises with every change. */
@@ -43,6 +53,7 @@ export interface ShardTable {
   readonly nextGroupId: number
   readonly nextMoveId: number
   readonly groups: readonly ShardEntry[]
+  readonly plan: TablePlan
   /** The moves of the latest plan, the finished ones included. */
   readonly moves: readonly Move[]
 }

@@ -60,12 +60,16 @@ export type Reply = BareReply
   | { readonly kind: 'transacted'; readonly values: readonly (Uint8Array | null)[] }
   /** The transaction changed nothing: `key` holds something else than expected, or its write or read would pass a limit. */
   | { readonly kind: 'unmet'; readonly why: 'mismatch' | 'limit-reached'; readonly key: string }
+  /** This group does not own the slot; nothing was changed. Ask `group` next, or read the table if it is 0. `version` is the id of the move behind this hint, or 0. */
+  | { readonly kind: 'moved'; readonly group: number; readonly version: number }
+  /** A prepared transaction holds the key; nothing was changed. */
+  | { readonly kind: 'locked'; readonly transaction: string }
 
 /** The order is the format: only ever append. */
 const KINDS: readonly Reply['kind'][] = [
   'done', 'not-found', 'mismatch', 'session-expired', 'already-answered', 'too-many-outstanding', 'malformed', 'value', 'pairs',
   'held', 'not-held', 'limit-reached', 'granted', 'waiting', 'number', 'lock', 'sessions', 'open-after',
-  'needs-agreement', 'bad-context', 'elements', 'versions', 'conflicts', 'transacted', 'unmet',
+  'needs-agreement', 'bad-context', 'elements', 'versions', 'conflicts', 'transacted', 'unmet', 'moved', 'locked',
 ]
 
 const bare = (kind: BareReply['kind']): Uint8Array => Uint8Array.of(KINDS.indexOf(kind))
@@ -101,6 +105,8 @@ export function encodeReply(reply: Reply): Uint8Array {
     case 'conflicts': return writer.list(reply.conflicts, (conflict) => { writeConflict(writer, conflict) }).varint(reply.open).varint(reply.settled).bytes
     case 'transacted': return writer.list(reply.values, (value) => writeOptional(writer, value)).bytes
     case 'unmet': return writer.byte(reply.why === 'mismatch' ? 0 : 1).text(reply.key).bytes
+    case 'moved': return writer.varint(reply.group).varint(reply.version).bytes
+    case 'locked': return writer.text(reply.transaction).bytes
     default: return writer.bytes
   }
 }
@@ -132,6 +138,8 @@ function readReply(kind: Reply['kind'], reader: ByteReader): Reply {
     case 'conflicts': return { kind, conflicts: reader.list(readConflict), open: reader.varint(), settled: reader.varint() }
     case 'transacted': return { kind, values: reader.list(readOptional) }
     case 'unmet': return { kind, why: reader.flag() ? 'limit-reached' : 'mismatch', key: reader.text() }
+    case 'moved': return { kind, group: reader.varint(), version: reader.varint() }
+    case 'locked': return { kind, transaction: reader.text() }
     default: return { kind }
   }
 }

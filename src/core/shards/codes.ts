@@ -1,0 +1,23 @@
+/** The first bytes of the commands and queries that shards add to those of core/statemachine, and what their forms share. */
+import type { ByteReader } from '../base'
+import type { SlotRanges } from '../observation'
+import { parseSlots } from './slots'
+
+/** These numbers are the format. */
+export const CODES = { table: 32, step: 33, status: 34, page: 35, sizes: 36, ownedScan: 37 } as const
+
+/** A client must not send these commands: they change the table, or are steps of a move. */
+export const isForMembersOnly = (command: Uint8Array): boolean => command[0] === CODES.table || command[0] === CODES.step
+
+/** Reads one byte as a place in `choices`, which must not be empty. */
+export function readChoice<Choice>(reader: ByteReader, choices: readonly Choice[]): Choice {
+  const at = reader.byte()
+  if (at >= choices.length) reader.fail()
+  return choices[reader.failed ? 0 : at] as Choice
+}
+
+export function readRanges(reader: ByteReader): SlotRanges {
+  const ranges = reader.text()
+  if (!parseSlots(ranges).ok) reader.fail()
+  return ranges
+}
