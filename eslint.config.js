@@ -17,7 +17,7 @@ const IMPURE_SYNTAX = [
   { selector: 'FunctionDeclaration[async=true]', message: 'Pure code is synchronous: one input in, effects out.' },
   { selector: 'ArrowFunctionExpression[async=true]', message: 'Pure code is synchronous: one input in, effects out.' },
 ]
-const PURE = ['src/{core,sim}/**/*.ts', 'src/runtime/{ports,driver,wal}/**/*.ts']
+const PURE = ['src/{core,sim,theory}/**/*.ts', 'src/runtime/{ports,driver,wal}/**/*.ts']
 
 /** Rules that need types read TypeScript files in .oxlintrc.json, many times faster; components have them here. */
 export default defineConfig(

@@ -3,7 +3,7 @@ import vue from '@vitejs/plugin-vue'
 import { runnerImport, type Plugin } from 'vite'
 import { defineConfig } from 'vitest/config'
 
-const UNIT = ['src/{core,contract,wire,runtime,main,preload,sim}/**/*.test.ts', 'test/scenarios/**/*.test.ts']
+const UNIT = ['src/{core,contract,wire,runtime,main,preload,sim,theory}/**/*.test.ts', 'test/scenarios/**/*.test.ts']
 /** Unit tests share a process, so that each module is loaded once. A file that replaces a module needs a process of its own. */
 const MOCKING = globSync(UNIT, { cwd: import.meta.dirname }).filter((file) => readFileSync(`${import.meta.dirname}/${file}`, 'utf8').includes('vi.mock('))
 /** They measure time, have fixed ports, or need a leader to stay in office under load. All other stories wait more than they work, and run side by side. */

@@ -25,6 +25,7 @@ const PARTS = {
   rekey: { argv: vitest('src/main/ssh/transport/rekey.test.ts'), env: { REKEY_MEBIBYTES: '3200' } },
   keeper: { argv: vitest('src/main/console/hosts/remote/hostile.test.ts'), env: { KEEPER_FRAMES: '10000000' } },
   simulator: { argv: [inRoot('scripts', 'sim.mjs'), '--nightly'], env: {} },
+  theory: { argv: vitest('test/simulation/theory'), env: { THEORY_SEEDS: process.env.THEORY_SEEDS ?? '100' } },
   explore: { argv: vitest('test/simulation/explore.test.ts'), env: { EXPLORE: 'whole' } },
   pictures: { argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@pictures'], env: {} },
   planted: { argv: [inRoot('scripts', 'sim.mjs'), '--planted'], env: {} },

@@ -33,6 +33,8 @@ export class CountedMachine implements StateMachine {
   readonly #onRestored: (order: number) => void
   readonly #onSnapshot: () => void
   order = 0
+  /** The lowest bit of the next command flips before it is applied. */
+  isFlippingNext = false
 
   constructor(options: CountedOptions, onApplied: OnApplied, onRestored: (order: number) => void, onSnapshot: () => void) {
     this.#onSnapshot = onSnapshot
@@ -68,7 +70,8 @@ export class CountedMachine implements StateMachine {
   }
 
   apply(command: Uint8Array): Uint8Array {
-    const reply = this.#inner.apply(command)
+    const reply = this.#inner.apply(this.isFlippingNext ? command.map((byte, i) => (i === command.length - 1 ? byte ^ 1 : byte)) : command)
+    this.isFlippingNext = false
     this.order++
     this.#onApplied(this.order, command, reply, () => this.hash())
     return reply

@@ -25,8 +25,10 @@ export class Checks {
   }
 
   /** `world.nodes` grows when a node runs for the first time. */
-  begin(world: World): void {
-    for (const invariant of this.#cluster.adapter.invariants) this.#checks.push({ name: invariant.name, source: invariant.source, check: invariant.begin(world) })
+  begin(world: World, isWatched: (name: string) => boolean): void {
+    for (const invariant of this.#cluster.adapter.invariants) {
+      if (isWatched(invariant.name)) this.#checks.push({ name: invariant.name, source: invariant.source, check: invariant.begin(world) })
+    }
   }
 
   /** False where one is broken; the first is reported. */

@@ -16,7 +16,7 @@ import { Phases } from './phases'
 import { Post } from './post'
 import { Rests } from './rests'
 import { States } from './states'
-import type { FaultKind, SimulationPlan } from './plan'
+import { isWatched, type FaultKind, type SimulationPlan } from './plan'
 import type { AdaptedProtocol, Adapter } from './protocols'
 import type { EventQueue, Scheduled } from './queue'
 import { quantise, streamOf } from './streams'
@@ -89,7 +89,7 @@ export class Cluster {
   /** Starts the founders. Invariants begin when all of them are there and none has done anything yet. */
   found(): void {
     for (const node of this.nodes) if (node.index < this.plan.nodes || this.configuration?.witnesses.includes(node.id)) this.start(node)
-    this.checks.begin({ nodes: this.#started, configuration: this.configuration })
+    this.checks.begin({ nodes: this.#started, configuration: this.configuration }, (name) => isWatched(this.plan, name))
     this.#isFounded = true
     for (const node of this.#started) this.#guarded(node, () => { this.settle(node) })
   }
@@ -114,7 +114,7 @@ export class Cluster {
   }
 
   fail(broken: Broken, nodeId: string | null): void {
-    if (this.violation !== null) return
+    if (this.violation !== null || !isWatched(this.plan, broken.invariant)) return
     this.violation = { ...broken, atMs: this.nowMs, nodeId }
     this.trace.hash.text(broken.invariant)
     this.trace.tell({ kind: 'violated', atMs: this.nowMs, violation: this.violation })

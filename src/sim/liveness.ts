@@ -61,7 +61,7 @@ export class Liveness {
       onEvent: (_node, event) => { if (this.stage !== 'before' && event.kind === 'role-changed' && event.role === 'leader') this.elections++ },
       onCommitted: () => undefined,
     })
-    cluster.call(cluster.plan.durationMs, () => { this.#begin() })
+    if (!cluster.plan.script) cluster.call(cluster.plan.durationMs, () => { this.#begin() })
   }
 
   #begin(): void {

@@ -156,6 +156,44 @@ export interface MeterPlan {
   readonly valueBytes: number
 }
 
+export interface ScriptStep {
+  /** A write gets a number that no other write has; `add` adds 1 to a counter. */
+  readonly f: 'write' | 'read' | 'add'
+  /** A `#` stands for the number of the round. */
+  readonly key: string
+  /** The member that is asked; absent: the client looks for the leader. */
+  readonly at?: string
+  /** The step begins no earlier. */
+  readonly atMs?: number
+  /** In place of the client's level. */
+  readonly level?: Level
+  /** The read is repeated until the key holds something. */
+  readonly untilFound?: true
+}
+
+export interface ScriptedClient {
+  readonly name: string
+  readonly fromMs: number
+  readonly steps: readonly ScriptStep[]
+  /** How often the steps are taken; absent: once. */
+  readonly rounds?: number
+  /** Before each step, on average. */
+  readonly pauseMs?: number
+  /** Absent: `strong`. If the members refuse the level, the client asks for `eventual`. */
+  readonly level?: Level
+  /** False: each request is a session of its own, as a command without `--session` is. */
+  readonly hasSession?: boolean
+}
+
+/** Clients that follow a script. The run ends at `durationMs`, without a liveness phase. */
+export interface ScriptPlan {
+  readonly clients: readonly ScriptedClient[]
+  /** A client gives a request up after so long. */
+  readonly patienceMs: number
+  /** Only these invariants end the run, named up to their colon: a broken assumption breaks many others first. Absent: all. */
+  readonly invariants?: readonly string[]
+}
+
 export type LiarBehaviour = 'equivocate' | 'forge' | 'replay' | 'withhold' | 'garbage' | 'silent' | 'reuse' | 'starve' | 'foresee'
 
 /** At most f of the nodes, and only where the protocol is Byzantine fault tolerant. */
@@ -244,8 +282,20 @@ export type OperatorEvent =
   | (Timed & { readonly kind: 'transfer-leadership'; readonly to: NodeName | null })
   | (Timed & { readonly kind: 'change-members'; readonly changes: readonly MemberChange[]; readonly mode: 'auto' | 'joint' | 'single' })
 
-export type FaultEvent = ProcessFault | NetworkFault | ClockFault | DiskFault | OperatorEvent
-export type FaultKind = FaultEvent['kind']
+/** Faults that no seed draws: a plan has to name them. The first three are beyond what the protocols tolerate. */
+export type NamedFault =
+  /** The disk says "flushed" and keeps the data in its cache. A crash of the node loses all that was written meanwhile. */
+  | (Lasting & { readonly kind: 'lying-disk'; readonly node: NodeName })
+  /** The node and its disk are gone for good. */
+  | (Timed & { readonly kind: 'disk-loss'; readonly node: NodeName })
+  /** One bit flips in the next command, between the log and the state machine. */
+  | (Timed & { readonly kind: 'memory-flip'; readonly node: NodeName })
+  /** The messages that match arrive `byMs` later, and others overtake them: a slow link, or an adversary that picks kinds of messages. */
+  | (Lasting & { readonly kind: 'late'; readonly byMs: number; readonly from?: string; readonly to?: string; readonly messages?: readonly string[] })
+
+export type FaultEvent = ProcessFault | NetworkFault | ClockFault | DiskFault | OperatorEvent | NamedFault
+/** The kinds that seeds draw, and that the ledger counts. */
+export type FaultKind = Exclude<FaultEvent, NamedFault>['kind']
 
 export const FAULT_KINDS: readonly FaultKind[] = [
   'crash', 'power-loss', 'pause', 'partition', 'loss', 'duplication', 'reordering', 'clog', 'delay', 'drop', 'clock-jump', 'clock-drift',
@@ -289,6 +339,7 @@ export interface SimulationPlan {
   readonly clocks: readonly ClockPlan[]
   readonly workload: WorkloadPlan
   readonly meter?: MeterPlan
+  readonly script?: ScriptPlan
   readonly options: ProtocolPlan
   readonly store?: StorePlan
   readonly rest?: RestPlan
@@ -297,6 +348,8 @@ export interface SimulationPlan {
   /** Ordered by `atMs`. */
   readonly faults: readonly FaultEvent[]
 }
+
+export const isWatched = ({ script }: SimulationPlan, invariant: string): boolean => script?.invariants?.includes(invariant.split(':')[0] as string) ?? true
 
 /** What a caller may fix beforehand; everything else is drawn from the seed. `faults` replaces the whole schedule. */
 export type PlanOverrides = Partial<Omit<SimulationPlan, 'version' | 'protocol' | 'seed'>>

@@ -35,7 +35,7 @@ export class Post {
     trace.hash.time(nowMs)
     trace.hash.number(from.index * 64 + to.index)
     trace.hash.bytes(bytes)
-    const sent = twins.isHeard(from, to.id) ? network.send(from.id, to.id, nowMs) : { kind: 'lost' as const, why: 'partition' as const }
+    const sent = twins.isHeard(from, to.id) ? network.send(from.id, to.id, nowMs, kind) : { kind: 'lost' as const, why: 'partition' as const }
     if (sent.kind === 'lost') {
       if (sent.why === 'dropped') this.#world.struck('drop')
       if (trace.isTold) this.#tell(id, from.id, to.id, bytes, kind, nowMs, false)

@@ -10,6 +10,7 @@ import type { SimulatedNode } from './node'
 import type { FaultEvent, SimulationPlan } from './plan'
 import { adapterOf } from './protocols'
 import { EventQueue } from './queue'
+import { Script } from './script/script'
 import { StoreClient } from './stores/client'
 import { StoreHistory } from './stores/history'
 import { refillRotten } from './stores/refill'
@@ -22,6 +23,7 @@ import { clientsOf, Workload } from './workload'
 export class Simulation {
   readonly plan: SimulationPlan
   readonly meter: Meter | null
+  readonly script: Script | null
   readonly #queue = new EventQueue<SimulatedNode>()
   readonly #trace: Trace
   readonly #cluster: Cluster
@@ -64,6 +66,7 @@ export class Simulation {
     this.#workload.begin(store ? Array.from({ length: plan.workload.clients }, (_, i) => new StoreClient(i, cluster, store)) : clientsOf(cluster, this.#workload))
     if (store) refillRotten(cluster)
     this.meter = plan.meter ? new Meter(cluster, plan.meter) : null
+    this.script = plan.script ? new Script(cluster, plan.script) : null
     nemesis.begin()
   }
 
@@ -128,6 +131,7 @@ export class Simulation {
   #end(): void {
     if (this.#isOver) return
     this.#isOver = true
+    if (this.script) return
     const cluster = this.#cluster
     if (this.violation === null && this.#liveness.stage !== 'done') {
       cluster.fail({

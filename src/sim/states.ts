@@ -40,7 +40,7 @@ export class States {
     const cluster = this.#cluster
     const { ledger, trace } = cluster
     const broken = ledger.applied(node.id, order, command, reply, isForgetful) ??
-      (ledger.isDue(order) ? ledger.state(node.id, order, hash()) : null)
+      (ledger.isDue(order) || cluster.plan.script ? ledger.state(node.id, order, hash()) : null)
     if (ledger.isRepeated) trace.did('duplicate-reply')
     if (broken !== null) cluster.fail(broken, node.id)
     if (trace.isTold) trace.tell({ kind: 'applied', atMs: cluster.nowMs, node: node.id, order, command: cluster.describeCommand(command) })

@@ -36,6 +36,7 @@ export const LAYERS = [
   row('src/runtime/disk', ['src/core', 'src/runtime/ports', 'src/runtime/wal'], true),
   row('src/runtime/agent', ['src/core', 'src/runtime', 'src/contract'], true),
   row('src/sim', ['src/core', 'src/runtime/ports', 'src/runtime/driver', 'src/runtime/shards', 'src/runtime/wal']),
+  row('src/theory', ['src/core', 'src/sim']),
   row('src/main', ['src/contract', 'src/core/base', 'src/main/desktop', 'src/main/installed'], true, ['electron']),
   row('src/main/installed', [], true),
   row('src/main/desktop', ['src/contract', 'src/core/base', 'src/main/installed'], true, ['electron', 'valibot']),
@@ -62,7 +63,7 @@ export const LAYERS = [
   row('src/main/ssh', ['src/contract', 'src/core'], true, ['ssh2', 'valibot']),
   row('src/main/console', ['src/contract', 'src/core', 'src/wire', 'src/main/console', 'src/main/ssh'], true, ['valibot', 'electron']),
   row('src/main/serve', ['src/contract', 'src/core', 'src/wire', 'src/main/console', 'src/main/installed', 'src/main/listening'], true, ['ws', 'valibot']),
-  row('src/main/cli', ['src/contract', 'src/core', 'src/wire', 'src/sim', 'src/main/ssh', 'src/runtime/client', 'src/runtime/driver', 'src/runtime/ports', 'src/runtime/signer', 'src/runtime/trust', 'src/main/console', 'src/main/serve', 'src/main/installed'], true, ['commander', 'ws', 'valibot']),
+  row('src/main/cli', ['src/contract', 'src/core', 'src/wire', 'src/sim', 'src/theory', 'src/main/ssh', 'src/runtime/client', 'src/runtime/driver', 'src/runtime/ports', 'src/runtime/signer', 'src/runtime/trust', 'src/main/console', 'src/main/serve', 'src/main/installed'], true, ['commander', 'ws', 'valibot']),
   row('src/preload', ['src/contract'], false, ['electron']),
   row(`${R}/ui`, [], false, ['vue', 'reka-ui', 'lucide-vue-next']),
   // Ambient types only; every folder below has a row of its own.

@@ -15,6 +15,7 @@ import { probeCommand } from './probe/probe-command'
 import { parseInteger } from './quantities'
 import { simCommand } from './sim'
 import { EXAMPLE_ADDRESS } from './target'
+import { theoryCommand } from './theory/command'
 import { hostsCommand, sshDebugCommand } from './hosts-command'
 
 export interface ServeRequest {
@@ -77,6 +78,7 @@ export async function runProgram(argv: readonly string[], options: ProgramOption
     .addCommand(sshDebugCommand(finish))
     .addCommand(dataCommand(options.dataDirectory, options.environment, options.write.err, finish))
     .addCommand(simCommand({ ...options.simulator, write: options.write, planted: null, regressions: null }, finish))
+    .addCommand(theoryCommand(options.simulator, finish))
     .addCommand(maelstromCommand(finish))
     .addHelpText('after', `
 Examples:

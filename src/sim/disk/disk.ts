@@ -54,6 +54,8 @@ export class SimulatedDisk implements Disk {
   #writing: { readonly file: File; readonly patch: Patch } | null = null
   /** Where the last flush of the log begins, until the mark on the medium covers it. */
   #uncovered: { readonly file: File; readonly from: number } | null = null
+  /** What the medium holds while the disk lies about its flushes; null while it is honest. */
+  #medium: Map<string, Uint8Array> | null = null
   /** A flush of the log has failed since the process started: it must say nothing more. */
   hasFailed = false
   isFailingNext = false
@@ -103,6 +105,16 @@ export class SimulatedDisk implements Disk {
     this.#deeds.clear()
     this.#writing = null
     this.#soon = []
+    if (this.#medium === null) return
+    this.#files.clear()
+    for (const [name, data] of this.#medium) this.replace(name, data)
+    this.#uncovered = null
+  }
+
+  /** From now on flushes only reach the cache of the disk, which a crash empties. Returns what ends that and writes the cache out. */
+  lie(): () => void {
+    this.#medium ??= new Map([...this.#files].map(([name, { data }]) => [name, data.slice()]))
+    return () => { this.#medium = null }
   }
 
   /** The machine lost power: what was in memory only is gone. To be called once the process is down. */

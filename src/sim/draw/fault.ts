@@ -21,7 +21,7 @@ export interface ScheduleRoom {
   readonly seed: number
 }
 
-export const DAMAGING: readonly FaultKind[] = ['bit-rot', 'misdirected-write']
+export const DAMAGING: readonly FaultEvent['kind'][] = ['bit-rot', 'misdirected-write']
 /** A share of the faults waits for a moment. */
 const TRIGGERED_SHARE = 0.35
 const TRIGGERS: readonly Trigger[] = [...PHASES, 'write-in-flight', 'elected', 'committed']
@@ -34,7 +34,7 @@ function drawTrigger(random: Random, profile: Profile): Trigger {
   return pick(random, favoured ?? TRIGGERS) ?? 'idle'
 }
 
-export function isPossible(kind: FaultKind, room: ScheduleRoom): boolean {
+export function isPossible(kind: FaultEvent['kind'], room: ScheduleRoom): boolean {
   if (DAMAGING.includes(kind)) return room.damageMax > 0
   if (isStore(room.protocol)) return kind !== 'change-members' && kind !== 'transfer-leadership'
   // A lease rests on clocks that keep their bound, and a process that is paused has a clock that stands still.

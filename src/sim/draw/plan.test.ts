@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { FAULT_KINDS, type FaultKind, type Profile } from '../plan'
+import { FAULT_KINDS, type Profile } from '../plan'
 import { possibleProfiles, traitsOf } from '../profiles'
 import { adapterOf, PROTOCOLS } from '../protocols'
 import { drawPlan } from './plan'
@@ -8,7 +8,7 @@ const seeds = Array.from({ length: 400 }, (_, i) => i + 1)
 
 describe('drawn plans', () => {
   it('are the same for a seed, plain JSON, and of every kind', () => {
-    const kinds = new Set<FaultKind>()
+    const kinds = new Set<string>()
     const profiles = new Set<Profile>()
     for (const seed of seeds) {
       const plan = drawPlan('raft', seed)

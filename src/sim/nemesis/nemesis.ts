@@ -4,6 +4,7 @@ import type { Cluster } from '../cluster'
 import { cutsOf, type Conditions } from '../network'
 import type { SimulatedNode } from '../node'
 import type { ClockFault, DiskFault, FaultEvent, NodeName, ProcessFault, Trigger } from '../plan'
+import { bringAbout, isNamed } from './named'
 import { changeMembers, leaderOf, transferLeadership } from './operator'
 import { deedInWords, faultInWords } from './words'
 
@@ -97,7 +98,7 @@ export class Nemesis {
     const isStruck = this.#strikesNow(fault)
     const undo = this.#apply(fault, at)
     if (undo === null) return
-    if (isStruck) trace.faultBegan(fault.kind, phase)
+    if (isStruck && !isNamed(fault)) trace.faultBegan(fault.kind, phase)
     trace.hash.text(fault.kind)
     trace.tell({ kind: 'fault-began', atMs: nowMs, fault: at, what: fault, phase, text: faultInWords(fault) })
     // A change under way is a moment that others wait for.
@@ -154,6 +155,7 @@ export class Nemesis {
 
   /** What takes it back; null where it could not happen. */
   #apply(fault: FaultEvent, at: number): Undo | null {
+    if (isNamed(fault)) return bringAbout(this.#cluster, fault)
     switch (fault.kind) {
       case 'crash':
       case 'pause':

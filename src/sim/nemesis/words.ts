@@ -48,6 +48,10 @@ export function deedInWords(fault: FaultEvent): string {
     case 'fsync-error': return `The disk of ${fault.node} fails to make a write durable`
     case 'disk-full': return `The disk of ${fault.node} is full`
     case 'disk-stall': return `The disk of ${fault.node} stalls`
+    case 'lying-disk': return `The disk of ${fault.node} says "flushed" and lies`
+    case 'disk-loss': return `${fault.node} and its disk are lost for good`
+    case 'memory-flip': return `One bit flips in the memory of ${fault.node}`
+    case 'late': return `Each ${fault.messages?.join(' or ') ?? 'message'}${fault.from ? ` from ${fault.from}` : ''}${fault.to ? ` to ${fault.to}` : ''} is ${fault.byMs} ms late`
     case 'transfer-leadership': return `An operator hands leadership to ${fault.to ?? 'the most up-to-date member'}`
     case 'change-members': return `An operator changes the members: ${fault.changes.map((change) => (
       change.kind === 'remove' ? `remove ${change.id}` : `${change.id} becomes a ${change.member}`)).join(', ')}`

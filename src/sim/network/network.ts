@@ -3,7 +3,7 @@
  * sent on it, as a connection does, but for the messages drawn to be reordered. What is under way when a link is cut is lost with it.
  */
 import { present, type Random } from '../../core/base'
-import type { DelayShape, NetworkPlan, Synchrony } from '../plan'
+import type { DelayShape, NamedFault, NetworkPlan, Synchrony } from '../plan'
 import { quantise, streamOf } from '../streams'
 import { drawDelayMs } from './delay'
 
@@ -47,6 +47,8 @@ export class Network {
   readonly conditions: Conditions
   /** From here on delays are bounded whatever the model: the liveness phase. */
   isBounded = false
+  /** The faults in force that make messages late. */
+  readonly late = new Set<Extract<NamedFault, { kind: 'late' }>>()
 
   constructor(plan: NetworkPlan, synchrony: Synchrony, nodeIds: readonly string[], seed: number) {
     this.#plan = plan
@@ -102,7 +104,7 @@ export class Network {
   }
 
   /** The fate of a message that is sent now. Draws the same number of times whatever the rates are. */
-  send(from: string, to: string, nowMs: number): Sent {
+  send(from: string, to: string, nowMs: number, kind = ''): Sent {
     const link = this.#link(from, to)
     const { random } = link
     const { conditions } = this
@@ -121,6 +123,9 @@ export class Network {
     if (!isReordered) {
       atMs = Math.max(atMs, link.lastDeliveryMs)
       link.lastDeliveryMs = atMs
+    }
+    for (const late of this.late) {
+      if ((late.from ?? from) === from && (late.to ?? to) === to && (late.messages?.includes(kind) ?? true)) atMs += late.byMs
     }
     const delivery = { atMs: quantise(atMs), isReordered: isReordered && atMs < link.lastDeliveryMs }
     if (duplicateDraw >= conditions.duplicationShare) return { kind: 'sent', delivery, duplicate: null }

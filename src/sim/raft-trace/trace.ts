@@ -2,7 +2,7 @@
 import { ok } from '../../core/base'
 import type { MachineRecovery, Protocol, ProtocolMachine } from '../../core/machine'
 import type { RaftMachine } from '../../core/raft'
-import type { FaultKind, SimulationPlan } from '../plan'
+import type { FaultEvent, SimulationPlan } from '../plan'
 import { raftAdapter, type Adapter } from '../protocols'
 import { Simulation } from '../simulation'
 import { RaftRecorder, type RaftTraceEvent, type ToldMessages } from './recorder'
@@ -10,7 +10,7 @@ import { RaftRecorder, type RaftTraceEvent, type ToldMessages } from './recorder
 /** Of one second of trace time after another; the specification does not look at it. */
 const MS_PER_SECOND = 1000
 /** The specification takes what a turn writes for durable at once, and knows members by single changes only, and that each message arrives once at most. */
-const LEFT_OUT: readonly FaultKind[] = [
+const LEFT_OUT: readonly FaultEvent['kind'][] = [
   'crash', 'power-loss', 'torn-write', 'bit-rot', 'misdirected-write', 'misdirected-read', 'fsync-error', 'disk-full', 'transfer-leadership', 'change-members',
   'duplication',
 ]

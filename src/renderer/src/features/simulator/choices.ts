@@ -1,7 +1,7 @@
 /** From what a person chooses to the plan of a simulation, and the faults that can be added by hand. Pure. */
 import { failuresTolerated } from '../../../../core/observe'
 import { PROTOCOLS, supported } from '../../../../core/protocols'
-import { cutsOf, drawPlan, possibleProfiles, type FaultEvent, type FaultKind, type NodeSummary, type Profile, type SimulationPlan, type Synchrony } from '../../../../sim'
+import { cutsOf, drawPlan, possibleProfiles, type FaultEvent, type NodeSummary, type Profile, type SimulationPlan, type Synchrony } from '../../../../sim'
 
 export type Protocol = SimulationPlan['protocol']
 /** One member alone has nobody to disagree with. */
@@ -10,14 +10,15 @@ export const nodeCounts = (protocol: Protocol): readonly number[] => PROTOCOLS[p
 export type FaultGroup = 'process' | 'network' | 'clock' | 'disk' | 'operator' | 'byzantine'
 export const FAULT_GROUPS: readonly FaultGroup[] = ['process', 'network', 'clock', 'disk', 'operator', 'byzantine']
 
-const GROUP_OF: Readonly<Record<FaultKind, Exclude<FaultGroup, 'byzantine'>>> = {
+const GROUP_OF: Readonly<Record<FaultEvent['kind'], Exclude<FaultGroup, 'byzantine'>>> = {
   'crash': 'process', 'power-loss': 'process', 'pause': 'process',
   'partition': 'network', 'loss': 'network', 'duplication': 'network', 'reordering': 'network', 'clog': 'network', 'delay': 'network', 'drop': 'network',
   'clock-jump': 'clock', 'clock-drift': 'clock',
   'torn-write': 'disk', 'bit-rot': 'disk', 'misdirected-write': 'disk', 'misdirected-read': 'disk', 'fsync-error': 'disk', 'disk-full': 'disk', 'disk-stall': 'disk',
   'transfer-leadership': 'operator', 'change-members': 'operator',
+  'lying-disk': 'disk', 'disk-loss': 'disk', 'memory-flip': 'process', 'late': 'network',
 }
-export const groupOf = (kind: FaultKind): Exclude<FaultGroup, 'byzantine'> => GROUP_OF[kind]
+export const groupOf = (kind: FaultEvent['kind']): Exclude<FaultGroup, 'byzantine'> => GROUP_OF[kind]
 
 export interface Choices {
   readonly protocol: Protocol

@@ -37,6 +37,9 @@ function parametersOf(fault: FaultEvent): Phrase['parameters'] {
     case 'misdirected-read':
     case 'fsync-error':
     case 'disk-full':
+    case 'lying-disk':
+    case 'disk-loss':
+    case 'memory-flip':
     case 'disk-stall': return { node: named(fault.node) }
     case 'power-loss': return {}
     case 'partition': return partitionParameters(fault)
@@ -44,6 +47,7 @@ function parametersOf(fault: FaultEvent): Phrase['parameters'] {
     case 'duplication':
     case 'reordering': return { percent: percent(fault.share) }
     case 'clog': return { from: named(fault.from), to: named(fault.to) }
+    case 'late': return { messages: fault.messages?.join(', ') ?? '*', from: fault.from ?? '*', to: fault.to ?? '*', ms: fault.byMs }
     case 'delay': return { factor: Math.round(fault.factor * 10) / 10 }
     case 'drop': return { from: fault.from, to: fault.to, nth: fault.nth }
     case 'clock-jump': return { node: named(fault.node), seconds: Math.round(fault.byMs / 100) / 10 }

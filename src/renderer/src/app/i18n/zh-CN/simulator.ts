@@ -43,6 +43,7 @@ export default {
       'partition-isolate': '{node} 被隔离', 'loss': '{percent} % 的消息丢失', 'duplication': '{percent} % 的消息重复', 'reordering': '{percent} % 的消息乱序', 'clog': '从 {from} 到 {to} 的消息在等待', 'delay': '网络慢 {factor} 倍',
       'drop': '从 {from} 到 {to} 的第 {nth} 条消息丢失', 'clock-jump': '{node} 的时钟跳动 {seconds} 秒', 'clock-drift': '{node} 的时钟以 {rate} 倍速运行', 'torn-write': '{node} 在写入途中死亡', 'bit-rot': '{node} 的磁盘上有一位翻转',
       'misdirected-write': '{node} 的磁盘写错位置', 'misdirected-read': '{node} 的磁盘读错位置', 'fsync-error': '{node} 的一次刷盘失败', 'disk-full': '{node} 的磁盘已满', 'disk-stall': '{node} 的磁盘停顿',
+      'lying-disk': '{node} 的磁盘谎称“已刷盘”', 'disk-loss': '{node} 连同磁盘永久丢失', 'memory-flip': '{node} 的内存翻转了一个比特', 'late': '消息（{messages}，{from} → {to}）晚到 {ms} 毫秒',
       'transfer-leadership': '领导权移交给 {node}', 'transfer-leadership-any': '移交领导权', 'change-members': '成员变更：{changes}',
     },
     events: {

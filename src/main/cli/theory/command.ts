@@ -1,0 +1,89 @@
+/** `quorate theory`: lists the scenarios, and runs one half of one. */
+import { setImmediate } from 'node:timers/promises'
+import { Command } from 'commander'
+import { ok } from '../../../core/base'
+import { timeline } from '../../../core/checker'
+import { CHAPTERS, Inquiry, SCENARIOS, scenarioOf, SEED_MAX, type Reason, type Verdict } from '../../../theory'
+import { EXIT } from '../exit-codes'
+import type { Finish } from '../fault-command'
+import { failed, inForm, printed, type Outcome } from '../outcome'
+import { parseInteger } from '../quantities'
+import { columns } from '../table'
+
+export interface TheoryEnvironment {
+  /** Aborted by Ctrl-C. */
+  readonly stop: () => AbortSignal
+}
+
+interface Given {
+  readonly breaks?: boolean
+  readonly seed?: string
+  readonly json?: boolean
+}
+
+const COLUMNS = 120
+
+const HELP = `
+Examples:
+  $ quorate theory list
+  $ quorate theory run cap
+  $ quorate theory run read-your-writes --breaks --seed 7
+
+Exit codes:
+  0  the half ended as the theory says: it held, it broke, or the search found nothing
+  1  it did not, or it was stopped before the end
+  2  wrong usage, or no such scenario`
+
+function list(): Outcome {
+  const lines = columns(SCENARIOS.map(({ number, id, title }) => [String(number).padStart(4), id, title.en])).split('\n')
+  const text = SCENARIOS.flatMap(({ chapter }, i) => [...(SCENARIOS[i - 1]?.chapter === chapter ? [] : [CHAPTERS[chapter].en]), lines[i]]).join('\n')
+  return printed(text, EXIT.ok, { scenarios: SCENARIOS.map(({ id, title, chapter }) => ({ id, title: title.en, chapter })) })
+}
+
+function unknownScenario(given: string): Outcome {
+  const word = given.toLowerCase()
+  const near = SCENARIOS.filter(({ id, number }) => String(number) === word || (word.length > 2 && (id.includes(word) || id.startsWith(word.slice(0, 3)))))
+  const hint = near.length > 0 ? `Try ${near.map(({ id }) => id).join(' or ')}, or see quorate theory list.` : 'See quorate theory list for the ids.'
+  return failed({ code: 'usage', message: `There is no scenario "${given}".`, hint })
+}
+
+function reasonInWords(reason: Reason): readonly string[] {
+  if (reason.kind === 'trace') return reason.steps.map(({ atMs, text }) => `${(atMs === null ? '' : `${(atMs / 1_000).toFixed(3)} s`).padStart(9)}  ${text.en}`)
+  return timeline(reason.operations, reason.operations.find(({ index }) => index === reason.marked) ?? null, COLUMNS)
+}
+
+/** Lets a signal in between two runs. */
+async function conclude(inquiry: Inquiry, stop: AbortSignal): Promise<Verdict> {
+  for (;;) {
+    const verdict = inquiry.step()
+    await setImmediate()
+    if (verdict.isDone || stop.aborted) return verdict
+  }
+}
+
+async function run(id: string, given: Given, environment: TheoryEnvironment): Promise<Outcome> {
+  const scenario = scenarioOf(id)
+  if (scenario === null) return unknownScenario(id)
+  const seed = given.seed === undefined ? ok(scenario.seed) : parseInteger(given.seed, 0, SEED_MAX, 'seed')
+  if (!seed.ok) return failed(seed.error)
+  const half = given.breaks === true ? 'breaks' : 'holds'
+  const { asExpected, isDone, runs, runsMax, sentence, reason } = await conclude(new Inquiry(scenario, { half, seed: seed.value }), environment.stop())
+  const ending = asExpected ? 'as the theory says' : isDone ? 'NOT as the theory says' : 'stopped before the end'
+  const text = [
+    `${scenario.number}. ${scenario.title.en}`, `   ${scenario.formula}`, '', `${asExpected ? '✓' : '✗'} ${sentence.en}`,
+    ...(reason === null ? [] : ['', ...reasonInWords(reason).map((line) => `  ${line}`)]), '',
+    `${half}, seed ${seed.value}, ${runs} ${runs === 1 ? 'run' : 'runs'}${runs < runsMax ? ` of at most ${runsMax}` : ''}: ${ending}`,
+  ]
+  return printed(text.join('\n'), asExpected ? EXIT.ok : EXIT.atRisk, { id, half, seed: seed.value, runs, asExpected, sentence: sentence.en })
+}
+
+export function theoryCommand(environment: TheoryEnvironment, finish: Finish): Command {
+  const command = new Command('theory').description('run a statement of the theory, and let a checker say yes or no').addHelpText('after', HELP)
+  command.command('list').description('list the scenarios by chapter').option('--json', 'print JSON').addHelpText('after', HELP)
+    .action((given: Given) => { finish(inForm(list(), given.json)) })
+  command.command('run').description('run one half of a scenario').argument('<id>', 'the scenario, as the list names it')
+    .option('--breaks', 'take one assumption away: the checker must say no').option('--seed <seed>', 'the seed of the first run').option('--json', 'print JSON')
+    .addHelpText('after', HELP)
+    .action(async (id: string, given: Given) => { finish(inForm(await run(id, given, environment), given.json)) })
+  return command
+}

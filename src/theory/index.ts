@@ -1,0 +1,8 @@
+export { SCENARIOS, scenarioOf } from './catalogue'
+export type { Finding, Outcome, Reason, Step } from './finding'
+export { Inquiry, type Question, type Verdict } from './inquiry'
+export { fileOf, isLink, linkOf, readFile, readLink, SHARED_CHARACTERS_MAX, type Opened, type Shared } from './link'
+export { CHAPTERS, type Assumption, type Chapter, type Half, type Picture, type Runs, type Scenario, type Setting, type Settings, type Tunable } from './scenario'
+export { SEED_MAX, sensible, settingsOf, tuned } from './settings'
+export type { Text } from './text'
+export { judgePlans, outcomeOf, plansOf, runTrial, type Trial, type TrialSide } from './trial'

@@ -1,0 +1,61 @@
+/** One run of a scenario with one seed, judged. */
+import { present, seededRandom } from '../core/base'
+import { scriptedPlan, type SimulationPlan } from '../sim'
+import { invariantsOf, judgeRun, type Check } from './checks'
+import type { Finding, Outcome } from './finding'
+import type { Scenario, Search, Settings, Side } from './scenario'
+import { tuned } from './settings'
+import type { Text } from './text'
+
+export interface TrialSide {
+  readonly title: Text
+  /** `new Simulation(plan)` gives the same run again, to step through, fork and draw. Absent if the simulator did not run it. */
+  readonly plan?: SimulationPlan
+}
+
+export interface Trial {
+  readonly seed: number
+  /** Of the statement, which need not be that of each finding. */
+  readonly outcome: Outcome
+  readonly sides: readonly TrialSide[]
+  readonly findings: readonly Finding[]
+}
+
+/** The outcome of a statement that needs every finding to be kept. */
+export const outcomeOf = (findings: readonly Finding[]): Outcome =>
+  (findings.some(({ outcome }) => outcome === 'broken') ? 'broken' : findings.length > 0 && findings.every(({ outcome }) => outcome === 'kept') ? 'kept' : 'undecided')
+
+export const isNeverAll = ({ runs }: Scenario): boolean => 'claim' in runs
+
+const checksOf = ({ runs }: Scenario, settings: Settings): readonly Check[] => tuned<readonly Check[]>(runs.checks, settings)
+
+/** Returns the plans of a scenario on the simulator, without running them. */
+export function plansOf(scenario: Scenario, settings: Settings, seed: number, sides = scenario.runs.sides): readonly Required<TrialSide>[] {
+  const invariants = invariantsOf(checksOf(scenario, settings))
+  return tuned<readonly Side[]>(sides, settings).map(({ title, story }) => ({ title, plan: scriptedPlan(story, seed, invariants) }))
+}
+
+/** Runs these plans and judges them by the scenario's checks. A fork is judged so, too. */
+export function judgePlans(scenario: Scenario, settings: Settings, sides: readonly Required<TrialSide>[]): Trial {
+  const checks = checksOf(scenario, settings)
+  const bySide = sides.map(({ plan }, side) => judgeRun(plan, checks, side))
+  const findings = bySide.flat()
+  const outcomes = bySide.map(outcomeOf)
+  const opposite = outcomes.includes('kept') ? 'broken' : outcomes.includes('undecided') ? 'undecided' : 'kept'
+  return { seed: present(sides[0], 'a scenario has a side').plan.seed, outcome: isNeverAll(scenario) ? opposite : outcomeOf(findings), sides, findings }
+}
+
+/** One run of a scenario that needs no real process. */
+export function runTrial(scenario: Scenario, settings: Settings, seed: number): Trial {
+  switch (scenario.runs.kind) {
+    case 'simulation': return judgePlans(scenario, settings, plansOf(scenario, settings, seed))
+  }
+}
+
+/** One run of a search: the seed chooses the side and the switches. */
+export function searchTrial(scenario: Scenario, { among, draws }: Search, usual: Settings, seed: number): Trial {
+  const random = seededRandom(seed)
+  const settings = { ...usual, ...Object.fromEntries(draws.map((id) => [id, random.next() < 0.5])) }
+  const place = seed % among.length
+  return judgePlans(scenario, settings, plansOf(scenario, settings, seed, among.slice(place, place + 1)))
+}
