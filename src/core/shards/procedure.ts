@@ -49,6 +49,9 @@ export const ask = (request: Ask, withinMs: number): Procedure<Answer> => waitFo
 
 export const pause = (ms: number): Procedure<undefined> => waitFor((reach, resume) => { reach.after(ms, () => { resume(undefined) }) })
 
+/** Returns the reach that runs the procedure, for its clock and its randomness. This is the one wait that ends at once. */
+export const currentReach = (): Procedure<Reach> => waitFor((reach, resume) => { resume(reach) })
+
 /** Runs the procedures side by side, and returns their values in the same order. */
 export const all = <Value>(procedures: readonly Procedure<Value>[]): Procedure<readonly Value[]> => waitFor((reach, resume) => {
   const values: Value[] = []

@@ -1,0 +1,155 @@
+/** A client's transaction: one log entry if one group owns all its keys, and otherwise two-phase or three-phase commit. */
+import { keysOf, type Reply, type Transaction } from '../../statemachine'
+import { all, currentReach, run, type Procedure, type Reach } from '../procedure'
+import type { CommitTimes } from './limits'
+import { drawNonce, send, stageIn, type Heard, type Outcome } from './requests'
+import { again, busy, setback, timesOf, untilSettled, type Again, type Failed, type Routes } from './routes'
+
+export type TransactionOutcome =
+  /** `values` are those of `read`. The id is null if the transaction was one log entry. */
+  | { readonly kind: 'committed'; readonly id: string | null; readonly values: readonly (Uint8Array | null)[]; readonly groups: readonly number[] }
+  | Extract<Reply, { kind: 'unmet' }>
+  /** The transaction `id` held one of the keys until the time was over. Nothing was changed. */
+  | { readonly kind: 'locked'; readonly id: string }
+  | Failed
+  | { readonly kind: 'unknown'; readonly id: string | null; readonly message: string }
+
+type Attempt = Procedure<TransactionOutcome | Again<TransactionOutcome>>
+
+interface Part {
+  readonly group: number
+  readonly transaction: Transaction
+  readonly keys: readonly [string, ...string[]]
+}
+
+/** `untilMs` is a time of the reach's clock. */
+export function* transactAcross(transaction: Transaction, routes: Routes, untilMs: number): Procedure<TransactionOutcome> {
+  const commit = new Commit(transaction, routes, untilMs, yield* currentReach())
+  return yield* untilSettled(() => commit.attempt(), timesOf(routes), untilMs)
+}
+
+/** Returns the part of each owner. The first is the coordinator's: it has the first key that is written. */
+function split(whole: Transaction, routes: Routes): Part[] {
+  const owners = new Map(keysOf(whole).map((key) => [key, routes.groupOf(key)]))
+  return [...new Set(owners.values())].map((group) => {
+    const isOwn = (key: string): boolean => owners.get(key) === group
+    const transaction = { expect: whole.expect.filter(({ key }) => isOwn(key)), read: whole.read.filter(isOwn), write: whole.write.filter(({ key }) => isOwn(key)) }
+    return { group, transaction, keys: keysOf(transaction) as [string, ...string[]] }
+  })
+}
+
+const replyIn = (heard: Heard): Reply | null => (heard.kind === 'vote' ? heard.reply : null)
+const isYes = (heard: Heard): boolean => replyIn(heard)?.kind === 'transacted'
+
+class Commit {
+  readonly #transaction: Transaction
+  readonly #routes: Routes
+  readonly #untilMs: number
+  readonly #reach: Reach
+  readonly #times: CommitTimes
+  /** By coordinator: the lowest serial that all groups take. After a forced recovery a coordinator counts from below it. */
+  readonly #floors = new Map<number, number>()
+
+  constructor(transaction: Transaction, routes: Routes, untilMs: number, reach: Reach) {
+    this.#transaction = transaction
+    this.#routes = routes
+    this.#untilMs = untilMs
+    this.#reach = reach
+    this.#times = timesOf(routes)
+  }
+
+  #leftMs(atMostMs = Infinity): number {
+    return Math.min(atMostMs, Math.max(this.#untilMs - this.#reach.nowMs(), this.#times.graceMs))
+  }
+
+  *attempt(): Attempt {
+    const parts = split(this.#transaction, this.#routes)
+    const [first] = parts
+    if (first === undefined) return { kind: 'committed', id: null, values: [], groups: [] }
+    if (parts.length === 1) return yield* this.#inOneEntry(first)
+    const { group: coordinator, keys: [key] } = first
+    const groups = parts.map(({ group }) => group)
+    const begin = { kind: 'begin', key, groups, nonce: drawNonce(this.#reach.random), floor: this.#floors.get(coordinator) ?? 0 } as const
+    const begun = yield* send(coordinator, begin, this.#leftMs(this.#times.askMs))
+    if (begun.kind !== 'begun') return again(yield* setback(begun, coordinator, key, this.#routes))
+    const { id } = begun
+    const votes = yield* all(parts.map(({ group, transaction: part }) => send(group, { kind: 'prepare', id, groups, part }, this.#leftMs(this.#times.abortAfterMs))))
+    for (const vote of votes) if (vote.kind === 'too-late') this.#floors.set(coordinator, Math.max(vote.floor, this.#floors.get(coordinator) ?? 0))
+    if (!votes.every(isYes)) return yield* this.#abort(id, coordinator, parts, votes)
+    const committed = { kind: 'committed', id, values: this.#valuesIn(parts, votes), groups } as const
+    if (this.#routes.table().commit === 'three-phase') return yield* this.#inThreePhases(committed, coordinator)
+    const outcome = yield* this.#decide(id, coordinator, groups, 'commit')
+    if (outcome === null) return inDoubt(id, coordinator)
+    return outcome === 'commit' ? committed : again({ kind: 'failed', code: 'busy', message: `Transaction ${id} took too long, and was aborted.` })
+  }
+
+  *#inOneEntry(part: Part): Attempt {
+    const answer = yield* this.#routes.operate({ kind: 'transact', transaction: part.transaction }, part.group, this.#untilMs)
+    if (answer.kind === 'unknown') return { ...answer, id: null }
+    if (answer.kind === 'failed') {
+      yield* this.#routes.moved(part.keys[0], null)
+      return this.#routes.groupOf(part.keys[0]) === part.group ? answer : again(answer)
+    }
+    const { reply } = answer
+    if (reply.kind === 'transacted') return { kind: 'committed', id: null, values: reply.values, groups: [part.group] }
+    if (reply.kind === 'unmet') return reply
+    if (reply.kind === 'locked' || reply.kind === 'moved') return again(yield* this.#refused(part, { kind: 'vote', reply, mayHaveActed: false }))
+    return { kind: 'failed', code: 'refused', message: `Group ${part.group} answered ${reply.kind}.` }
+  }
+
+  /** Returns the outcome that stands, or null if the coordinator did not say. The resolves only shorten the locks: the coordinator's leader sends them too. */
+  *#decide(id: string, coordinator: number, groups: readonly number[], wanted: Outcome): Procedure<Outcome | null> {
+    const outcome = stageIn(yield* send(coordinator, { kind: 'decide', id, outcome: wanted }, this.#leftMs()))
+    // Only this client may commit, so a transaction that it gave up and the coordinator has forgotten was aborted.
+    if (outcome === 'forgotten' && wanted === 'abort') return wanted
+    if (outcome !== 'commit' && outcome !== 'abort') return null
+    for (const group of groups) if (group !== coordinator) run(send(group, { kind: 'resolve', resolutions: [{ id, outcome }] }, this.#times.askMs), this.#reach, () => undefined)
+    return outcome
+  }
+
+  *#abort(id: string, coordinator: number, parts: readonly Part[], votes: readonly Heard[]): Attempt {
+    const outcome = yield* this.#decide(id, coordinator, parts.map(({ group }) => group), 'abort')
+    const unmet = votes.map(replyIn).filter((reply) => reply?.kind === 'unmet')
+    const final = unmet.find(({ why }) => why === 'mismatch') ?? unmet[0]
+    if (final) return final
+    const refusals: TransactionOutcome[] = []
+    for (const [at, vote] of votes.entries()) if (!isYes(vote)) refusals.push(yield* this.#refused(parts[at] as Part, vote))
+    const locked = refusals.find(({ kind }) => kind === 'locked')
+    if (outcome === null) return locked ?? inDoubt(id, coordinator)
+    return again(locked ?? refusals[0] as TransactionOutcome)
+  }
+
+  *#refused({ group, keys }: Part, heard: Heard): Procedure<TransactionOutcome> {
+    const reply = replyIn(heard)
+    if (reply?.kind === 'locked') return { kind: 'locked', id: reply.transaction }
+    if (reply?.kind !== 'moved' || keys.length === 1) return yield* setback(heard, group, keys[0], this.#routes)
+    const owners = yield* send(group, { kind: 'owners', keys }, this.#leftMs(this.#times.askMs))
+    for (const [at, key] of keys.entries()) {
+      const owner = owners.kind === 'owners' ? owners.groups[at] ?? group : group
+      if (owner !== group && this.#routes.groupOf(key) === group) yield* this.#routes.moved(key, { ...reply, group: owner })
+    }
+    return busy(group)
+  }
+
+  /** Once every group has pre-committed, none can abort any more, whatever becomes of the coordinator. */
+  *#inThreePhases(committed: Extract<TransactionOutcome, { kind: 'committed' }> & { readonly id: string }, coordinator: number): Attempt {
+    const { id, groups } = committed
+    const stages = (yield* all(groups.map((group) => send(group, { kind: 'pre-commit', id }, this.#leftMs(this.#times.askMs))))).map(stageIn)
+    if (!stages.every((stage) => stage === 'pre-committed' || stage === 'commit')) {
+      return { kind: 'unknown', id, message: `Not every group has pre-committed transaction ${id}. The groups end it by themselves.` }
+    }
+    yield* this.#decide(id, coordinator, groups, 'commit')
+    return committed
+  }
+
+  #valuesIn(parts: readonly Part[], votes: readonly Heard[]): (Uint8Array | null)[] {
+    const values = new Map<string, Uint8Array | null>()
+    for (const [at, reply] of votes.map(replyIn).entries()) {
+      if (reply?.kind === 'transacted') parts[at]?.transaction.read.forEach((key, place) => values.set(key, reply.values[place] ?? null))
+    }
+    return this.#transaction.read.map((key) => values.get(key) ?? null)
+  }
+}
+
+const inDoubt = (id: string, coordinator: number): TransactionOutcome =>
+  ({ kind: 'unknown', id, message: `Transaction ${id} is in doubt: its coordinator, group ${coordinator}, has not told the outcome.` })

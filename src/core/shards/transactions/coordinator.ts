@@ -1,0 +1,61 @@
+/** A group as it coordinates transactions, and the attempts of its sagas' steps. */
+import { fields, FLAG, orNull } from './form'
+import type { LedgerLimits } from './limits'
+import { Mark, Records } from './records'
+import { GROUPS, idOf, OUTCOME, SERIALS, type Outcome, type Stage } from './requests'
+
+export interface Coordinated {
+  readonly groups: readonly number[]
+  /** Null until it is decided. */
+  readonly outcome: Outcome | null
+  /** An attempt of a saga's step has no deadline. It is decided when the saga's log has its answer. */
+  readonly isStep: boolean
+}
+
+/** How far one request may raise the serial, so that a wrong floor does not use them all up. */
+const SERIAL_JUMP_MAX = 2 ** 24
+
+export class Coordinator {
+  readonly records = new Records(fields<Coordinated>({ groups: GROUPS, outcome: orNull(OUTCOME), isStep: FLAG }))
+  /** For a client whose `decide` is answered only after the transaction was forgotten. */
+  readonly #ended = new Records(OUTCOME)
+  readonly #nextSerial = new Mark()
+  readonly saved = [this.records, this.#ended, this.#nextSerial]
+  readonly #group: number
+  readonly #limits: LedgerLimits
+
+  constructor(group: number, limits: LedgerLimits) {
+    this.#group = group
+    this.#limits = limits
+  }
+
+  /** Returns the id, or null if there is no room. A second copy gets an id of its own, which nobody prepares, and is aborted at its deadline. */
+  begin(groups: readonly number[], nonce: number, floor: number, isStep: boolean): string | null {
+    const next = this.#nextSerial.value
+    const serial = Math.max(next, Math.min(floor, next + SERIAL_JUMP_MAX))
+    if (this.records.size >= this.#limits.coordinatedMax || serial >= SERIALS) return null
+    this.#nextSerial.raiseTo(serial + 1)
+    const id = idOf(this.#group, serial, nonce)
+    this.records.set(id, { groups, outcome: null, isStep })
+    return id
+  }
+
+  /** The first decision stands. */
+  decide(id: string, outcome: Outcome): void {
+    const record = this.records.get(id)
+    if (record !== undefined && record.outcome === null) this.records.set(id, { ...record, outcome })
+  }
+
+  forget(id: string): void {
+    const outcome = this.records.get(id)?.outcome ?? null
+    if (outcome === null) return
+    this.records.delete(id)
+    this.#ended.set(id, outcome)
+    this.#ended.trim(this.#limits.outcomesMax)
+  }
+
+  stageOf(id: string): Stage {
+    const record = this.records.get(id)
+    return record ? record.outcome ?? 'open' : this.#ended.get(id) ?? 'forgotten'
+  }
+}

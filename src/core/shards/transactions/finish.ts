@@ -1,0 +1,141 @@
+/** What the leader of a data group does for transactions and sagas that nobody else ends. It begins none, and a new leader starts from the replicated state. */
+import { all, currentReach, pause, run, type Procedure, type Reach } from '../procedure'
+import { carryOn } from '../sagas/carry-on'
+import { isGone, type LedgerLeader } from './leader'
+import type { CommitTimes } from './limits'
+import { BATCH_MAX, coordinatorOf, send, stageIn, type Outcome, type Resolution } from './requests'
+import { Ages } from './watch'
+
+/** How many overdue transactions are ended side by side. */
+const ENDING_MAX = 64
+
+/** Runs until the ledger has no work. Nobody is asked anything after that. */
+export function* finishWork(leader: LedgerLeader): Procedure<undefined> {
+  const finisher = new Finisher(leader, yield* currentReach())
+  leader.watch.waits.clear()
+  while (leader.ledger().hasWork) {
+    finisher.round()
+    yield* pause(leader.watch.times.roundMs)
+  }
+  return undefined
+}
+
+function push<Item>(lists: Map<number, Item[]>, group: number, item: Item): void {
+  const list = lists.get(group) ?? []
+  if (list.length < BATCH_MAX) list.push(item)
+  lists.set(group, list)
+}
+
+class Finisher {
+  readonly #leader: LedgerLeader
+  readonly #reach: Reach
+  readonly #group: number
+  readonly #times: CommitTimes
+  readonly #coordinated = new Ages()
+  readonly #held = new Ages()
+  /** By decided transaction: the groups that need not be told any more. */
+  readonly #told = new Map<string, Set<number>>()
+  /** The names of the tasks under way. Each group has tasks of its own, so a silent one delays no other. */
+  readonly #tasks = new Set<string>()
+
+  constructor(leader: LedgerLeader, reach: Reach) {
+    this.#leader = leader
+    this.#reach = reach
+    this.#group = leader.watch.group
+    this.#times = leader.watch.times
+  }
+
+  round(): void {
+    const [ledger, nowMs] = [this.#leader.ledger(), this.#reach.nowMs()]
+    this.#leader.watch.note(ledger, nowMs)
+    this.#endOverdue(nowMs)
+    this.#passOnOutcomes()
+    this.#askAboutDoubts(nowMs)
+    for (const [id] of ledger.sagas.running.all()) this.#start(id, () => carryOn(id, this.#leader))
+  }
+
+  #start(name: string, task: () => Procedure<unknown>): void {
+    if (this.#tasks.has(name)) return
+    this.#tasks.add(name)
+    run(task(), this.#reach, () => { this.#tasks.delete(name) })
+  }
+
+  #endOverdue(nowMs: number): void {
+    const ledger = this.#leader.ledger()
+    const open = ledger.coordinator.records.all().filter(([, { outcome, isStep }]) => outcome === null && !isStep)
+    this.#coordinated.see(open.map(([id]) => id), nowMs)
+    const overdue = open.filter(([id]) => this.#coordinated.ageMs(id, nowMs) >= this.#times.abortAfterMs).slice(0, ENDING_MAX)
+    for (const [id, { groups }] of overdue) this.#start(`decide ${id}`, () => this.#decide(id, groups))
+  }
+
+  *#decide(id: string, groups: readonly number[]): Procedure<void> {
+    const outcome = this.#leader.ledger().isThreePhase ? yield* this.#poll(id, groups) : 'abort'
+    if (outcome !== null) yield* send(this.#group, { kind: 'decide', id, outcome }, this.#times.askMs)
+  }
+
+  #passOnOutcomes(): void {
+    const { records } = this.#leader.ledger().coordinator
+    for (const id of this.#told.keys()) if (records.get(id) === undefined) this.#told.delete(id)
+    const untold = new Map<number, Resolution[]>()
+    const ids: string[] = []
+    for (const [id, { groups, outcome }] of records.all()) {
+      if (outcome === null) continue
+      const told = this.#told.get(id) ?? new Set([this.#group])
+      this.#told.set(id, told)
+      const left = groups.filter((group) => !told.has(group))
+      for (const group of left) push(untold, group, { id, outcome })
+      if (left.length === 0 && ids.length < BATCH_MAX) ids.push(id)
+    }
+    for (const [group, resolutions] of untold) this.#start(`tell ${group}`, () => this.#tell(group, resolutions))
+    if (ids.length > 0) this.#start('forget', () => send(this.#group, { kind: 'forget', ids }, this.#times.askMs))
+  }
+
+  /** An abort is told only once: a group that missed it asks later, and a forgotten id means abort. So a lost group does not fill the coordinator. */
+  *#tell(group: number, resolutions: readonly Resolution[]): Procedure<void> {
+    const heard = yield* send(group, { kind: 'resolve', resolutions }, this.#times.askMs)
+    const isResolved = heard.kind === 'done' || (yield* isGone(group, this.#leader))
+    for (const { id, outcome } of resolutions) if (isResolved || outcome === 'abort') this.#told.get(id)?.add(group)
+    if (!isResolved) yield* pause(this.#times.againMs)
+  }
+
+  #askAboutDoubts(nowMs: number): void {
+    const { participant: { prepared, receipts }, isThreePhase } = this.#leader.ledger()
+    const ids = [...prepared.all(), ...receipts.all()].map(([id]) => id)
+    this.#held.see(ids, nowMs)
+    const doubts = new Map<number, string[]>()
+    for (const id of ids) if (this.#held.ageMs(id, nowMs) >= this.#times.doubtAfterMs && !(isThreePhase && prepared.get(id))) push(doubts, coordinatorOf(id), id)
+    for (const [coordinator, asked] of doubts) this.#start(`ask ${coordinator}`, () => this.#askCoordinator(coordinator, asked))
+    if (!isThreePhase) return
+    const overdue = prepared.all().filter(([id]) => this.#held.ageMs(id, nowMs) >= this.#times.abortAfterMs).slice(0, ENDING_MAX)
+    for (const [id, { groups }] of overdue) this.#start(`end ${id}`, () => this.#endAlone(id, groups))
+  }
+
+  /** A prepared group never decides. A coordinator forgets a commit only after every group has resolved it, so what it does not know is let go. */
+  *#askCoordinator(coordinator: number, ids: readonly string[]): Procedure<void> {
+    const heard = yield* send(coordinator, { kind: 'outcomes', ids }, this.#times.askMs)
+    const ifSilent = heard.kind !== 'stages' && (yield* isGone(coordinator, this.#leader)) ? 'forgotten' : 'open'
+    const resolutions = ids.flatMap((id, at): Resolution[] => {
+      const stage = (heard.kind === 'stages' ? heard.stages[at] : undefined) ?? ifSilent
+      return stage === 'open' ? [] : [{ id, outcome: stage === 'commit' ? 'commit' : 'abort' }]
+    })
+    if (resolutions.length > 0) yield* send(this.#group, { kind: 'resolve', resolutions }, this.#times.askMs)
+    if (resolutions.length < ids.length) yield* pause(this.#times.againMs)
+  }
+
+  *#endAlone(id: string, groups: readonly number[]): Procedure<void> {
+    const outcome = yield* this.#poll(id, groups)
+    if (outcome !== null) yield* send(this.#group, { kind: 'resolve', resolutions: [{ id, outcome }] }, this.#times.askMs)
+  }
+
+  /**
+   * The termination protocol of three-phase commit (Skeen 1981). Silent groups count as dead: this is why it never blocks, and why the two sides of a
+   * partition can differ. Returns null if this group itself does not answer.
+   */
+  *#poll(id: string, groups: readonly number[]): Procedure<Outcome | null> {
+    const asked = [...new Set([this.#group, ...groups])]
+    const stages = (yield* all(asked.map((group) => send(group, { kind: 'seal', id }, this.#times.askMs)))).map(stageIn)
+    if (stages[0] === null) return null
+    if (stages.includes('commit')) return 'commit'
+    return stages.includes('pre-committed') && !stages.includes('abort') ? 'commit' : 'abort'
+  }
+}

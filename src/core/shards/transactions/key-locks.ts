@@ -1,0 +1,74 @@
+/** The locks of prepared transactions: exclusive for what they write, shared for what they read or expect. They follow from the prepared records. */
+import type { Operation, Query, Transaction } from '../../statemachine'
+
+/** A counter and a key of one name are different things. */
+const PAIR = 'p'
+const COUNTER = 'c'
+
+const writtenBy = ({ write }: Transaction): string[] => write.map(({ kind, key }) => (kind === 'add' ? COUNTER : PAIR) + key)
+const readBy = ({ expect, read }: Transaction): string[] => [...expect.map(({ key }) => PAIR + key), ...read.map((key) => PAIR + key)]
+
+export class KeyLocks {
+  readonly #writers = new Map<string, string>()
+  /** In the order in which they were prepared, so every member names the same holder. */
+  readonly #readers = new Map<string, Set<string>>()
+
+  lock(id: string, part: Transaction): void {
+    for (const name of writtenBy(part)) this.#writers.set(name, id)
+    for (const name of readBy(part)) this.#readers.set(name, (this.#readers.get(name) ?? new Set<string>()).add(id))
+  }
+
+  unlock(id: string, part: Transaction): void {
+    for (const name of writtenBy(part)) this.#writers.delete(name)
+    for (const name of readBy(part)) {
+      const readers = this.#readers.get(name)
+      readers?.delete(id)
+      if (readers?.size === 0) this.#readers.delete(name)
+    }
+  }
+
+  #blocksRead(name: string): string | null {
+    return this.#writers.get(name) ?? null
+  }
+
+  #blocksWrite(name: string): string | null {
+    const [reader = null] = this.#readers.get(name) ?? []
+    return this.#writers.get(name) ?? reader
+  }
+
+  /** Returns the id of a transaction that is in the way, or null. */
+  holderOfTransaction(transaction: Transaction): string | null {
+    const holders = [...writtenBy(transaction).map((name) => this.#blocksWrite(name)), ...readBy(transaction).map((name) => this.#blocksRead(name))]
+    return holders.find((id) => id !== null) ?? null
+  }
+
+  holderOfOperation(operation: Operation): string | null {
+    if (this.#writers.size === 0 && this.#readers.size === 0) return null
+    switch (operation.kind) {
+      case 'transact': return this.holderOfTransaction(operation.transaction)
+      case 'add': return this.#blocksWrite(COUNTER + operation.key)
+      case 'put':
+      case 'append':
+      case 'delete':
+      case 'replace':
+      case 'compare-and-swap': return this.#blocksWrite(PAIR + operation.key)
+      default: return null
+    }
+  }
+
+  /** `last`: the last key of a page that ends before its range does. */
+  holderOfQuery(query: Query, last: string | null): string | null {
+    switch (query.kind) {
+      case 'get':
+      case 'versions': return this.#blocksRead(PAIR + query.key)
+      case 'count': return this.#blocksRead(COUNTER + query.key)
+      case 'list': return this.holderOfQuery({ ...query, kind: 'scan', prefix: '', to: null }, last)
+      case 'scan': {
+        const isScanned = (key: string): boolean => key.startsWith(query.prefix) && key >= query.from && (query.to === null || key < query.to) && (last === null || key <= last)
+        const name = [...this.#writers.keys()].find((each) => each.startsWith(PAIR) && isScanned(each.slice(PAIR.length)))
+        return name === undefined ? null : this.#blocksRead(name)
+      }
+      default: return null
+    }
+  }
+}
