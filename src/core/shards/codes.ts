@@ -21,3 +21,10 @@ export function readRanges(reader: ByteReader): SlotRanges {
   if (!parseSlots(ranges).ok) reader.fail()
   return ranges
 }
+
+/** Reads a version or an id that will be counted up, and so must stay far below the largest safe integer. */
+export function readSerial(reader: ByteReader): number {
+  const serial = reader.varint()
+  if (serial > 2 ** 48) reader.fail()
+  return serial
+}

@@ -60,3 +60,9 @@ export function slotsIn(ranges: SlotRanges): readonly number[] {
   const parsed = parseSlots(ranges)
   return parsed.ok ? parsed.value : []
 }
+
+/** Returns whether all of `some` are among `ranges`. */
+export function covers(ranges: SlotRanges, some: SlotRanges): boolean {
+  const slots = new Set(slotsIn(ranges))
+  return slotsIn(some).every((slot) => slots.has(slot))
+}

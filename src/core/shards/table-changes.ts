@@ -3,8 +3,8 @@ import { fail, ok, type Result } from '../base'
 import type { Move, MoveFailure, ShardEntry, ShardTable, SlotRanges, TablePlan } from '../observation'
 import { checkNodes, placeGroups, REPLICAS, type ShardNode } from './placement'
 import { evenOut, gather, type Transfer } from './slot-plans'
-import { parseSlots, rangesOf, SLOTS, slotsIn } from './slots'
-import { foundGroups, groupOf, GROUPS_MAX, isPlanRunning, newGroup } from './table'
+import { covers, parseSlots, rangesOf, SLOTS, slotsIn } from './slots'
+import { foundGroups, groupOf, GROUPS_MAX, isPlanRunning, isUnfinished, newGroup } from './table'
 
 /** `after` is the id of the latest plan that the sender saw. So a change that comes late or twice is refused. */
 export type PlanChange =
@@ -24,6 +24,8 @@ export type TableChange = PlanChange
   /** The leader of a group reports its members. */
   | { readonly kind: 'members'; readonly group: number; readonly members: readonly string[] }
   | { readonly kind: 'move-state'; readonly id: number; readonly state: Move['state']; readonly failure: MoveFailure | null }
+  /** A group reports moves that the table has lost in a forced recovery of the configuration group. */
+  | { readonly kind: 'ahead'; readonly group: number; readonly groupVersion: number; readonly slots: SlotRanges; readonly lastMoveId: number }
   /** Ends a leaving group that has no slots. */
   | { readonly kind: 'drop'; readonly group: number }
 
@@ -55,6 +57,7 @@ function changedBy(table: ShardTable, change: TableChange): Changed {
     case 'give-up': return giveUp(table, change.group, change.members)
     case 'members': return groupOf(table, change.group) ? ok(withGroup(table, change.group, () => ({ members: change.members }))) : noSuchGroup(table, change.group)
     case 'move-state': return advance(table, change)
+    case 'ahead': return adopt(table, change)
     case 'drop': {
       const group = groupOf(table, change.group)
       return group?.isLeaving === true && group.slots === '' ? ok({ ...table, groups: table.groups.filter((each) => each !== group) }) : STALE
@@ -147,6 +150,7 @@ function resume(table: ShardTable): Changed {
 }
 
 function cancel(table: ShardTable): Changed {
+  if (isPlanRunning(table) && !table.moves.some(isUnfinished)) return ok(withLeaving(table, table.plan.removed, false))
   const isOpen = table.moves.some(({ state }) => state === 'waiting' || state === 'moving')
   return isOpen ? ok(stop(table, 'cancelled')) : fail('nothing-to-do', 'No move is left that could be cancelled.', 'Undo the change once it has ended.')
 }
@@ -184,6 +188,15 @@ function giveUp(table: ShardTable, id: number, members: readonly string[]): Chan
   })
 }
 
+function adopt(table: ShardTable, { group: id, groupVersion, slots, lastMoveId }: Extract<TableChange, { kind: 'ahead' }>): Changed {
+  const entry = groupOf(table, id)
+  // A target is ahead of the table at the end of every move.
+  const hasArrived = table.moves.some((move) => move.to === id && (move.state === 'moving' || move.state === 'taking-back') && covers(slots, move.slots))
+  if (!entry || groupVersion <= entry.version || hasArrived) return STALE
+  const given = gather(table.groups, slotsIn(slots), id).filter(({ from }) => from !== id).reduce(handOver, table)
+  return ok({ ...withGroup(given, id, () => ({ version: groupVersion })), nextMoveId: Math.max(table.nextMoveId, lastMoveId + 1) })
+}
+
 function advance(table: ShardTable, { id, state, failure }: Extract<TableChange, { kind: 'move-state' }>): Changed {
   const move = table.moves.find((each) => each.id === id)
   if (!move || !NEXT_STATES[move.state].includes(state)) return STALE
@@ -193,7 +206,7 @@ function advance(table: ShardTable, { id, state, failure }: Extract<TableChange,
   return ok(state === 'taken-back' ? keepGroupIfStopped(overrule(next, move)) : next)
 }
 
-function handOver(table: ShardTable, { slots, from, to }: Move): ShardTable {
+function handOver(table: ShardTable, { slots, from, to }: Transfer): ShardTable {
   const moved = new Set(slotsIn(slots))
   const given = withGroup(table, from, (group) => ({ version: group.version + 1, slots: rangesOf(slotsIn(group.slots).filter((slot) => !moved.has(slot))) }))
   return withGroup(given, to, (group) => ({ version: group.version + 1, slots: rangesOf([...slotsIn(group.slots), ...moved]) }))

@@ -1,7 +1,7 @@
 /** The binary forms of the table, of its changes and of their outcomes. Decoding is total. */
 import { ByteWriter, fail, ok, readWhole, type ByteReader, type Result } from '../base'
 import type { Move, MoveFailure, ShardEntry, ShardTable, TablePlan } from '../observation'
-import { CODES, readChoice, readRanges } from './codes'
+import { CODES, readChoice, readRanges, readSerial } from './codes'
 import { NAME_CHARACTERS_MAX, NODES_MAX, type ShardNode } from './placement'
 import { SLOTS, slotsIn } from './slots'
 import { TABLE_REFUSALS, type TableChange, type TableRefusal } from './table-changes'
@@ -12,7 +12,7 @@ const PLANS: readonly TablePlan['kind'][] = ['create', 'add', 'remove', 'move', 
 const STATES: readonly Move['state'][] = ['waiting', 'moving', 'ending', 'done', 'taking-back', 'taken-back']
 const FAILURES: readonly (MoveFailure | null)[] = [null, 'cancelled', 'no-space', 'too-fast', 'differs', 'group-lost']
 const CHANGES: readonly TableChange['kind'][] = [
-  'add', 'balance', 'undo', 'remove', 'move', 'cancel', 'continue', 'place', 'members', 'move-state', 'drop', 'assign', 'give-up',
+  'add', 'balance', 'undo', 'remove', 'move', 'cancel', 'continue', 'place', 'members', 'move-state', 'drop', 'assign', 'give-up', 'ahead',
 ]
 
 /** A query of the configuration group. `decodeTable` reads its reply. */
@@ -78,6 +78,7 @@ export function encodeTableChange(change: TableChange): Uint8Array {
     case 'give-up': return writeNames(writer.varint(change.version).varint(change.group), change.members).bytes
     case 'members': return writeNames(writer.varint(change.group), change.members).bytes
     case 'move-state': return writer.varint(change.id).byte(STATES.indexOf(change.state)).byte(FAILURES.indexOf(change.failure)).bytes
+    case 'ahead': return writer.varint(change.group).varint(change.groupVersion).text(change.slots).varint(change.lastMoveId).bytes
     case 'drop': return writer.varint(change.group).bytes
   }
 }
@@ -98,6 +99,7 @@ export const decodeTableChange = (bytes: Uint8Array): TableChange | null => read
     case 'give-up': return { kind, version: reader.varint(), group: reader.varint(), members: readNames(reader) }
     case 'members': return { kind, group: reader.varint(), members: readNames(reader) }
     case 'move-state': return { kind, id: reader.varint(), state: readChoice(reader, STATES), failure: readChoice(reader, FAILURES) }
+    case 'ahead': return { kind, group: reader.varint(), groupVersion: readSerial(reader), slots: readRanges(reader), lastMoveId: readSerial(reader) }
     case 'drop': return { kind, group: reader.varint() }
   }
 })

@@ -17,6 +17,10 @@ export class Counters {
     return this.#values.get(key) ?? 0
   }
 
+  keys(): Iterable<string> {
+    return this.#values.keys()
+  }
+
   operate({ key, delta }: CounterOperation): Reply {
     const value = this.get(key) + delta
     if (!Number.isSafeInteger(value)) return LIMIT_REACHED

@@ -11,6 +11,10 @@ export class FingerprintSum {
   #a = 0
   #b = 0
 
+  get print(): Print {
+    return { a: this.#a >>> 0, b: this.#b >>> 0 }
+  }
+
   add(print: Print): void {
     this.#a = (this.#a + print.a) | 0
     this.#b = (this.#b + print.b) | 0

@@ -1,6 +1,7 @@
 export { decodeCommand, encodeCommand, type Command } from './commands'
 export { unpackClientId } from './client-id'
 export { KEY_BYTES_MAX, readInteger, readKey, readOptional, writeInteger, writeOptional } from './codec'
+export type { Extension, Objects, Write } from './extension'
 export { FingerprintSum, type Print } from './fingerprint-sum'
 export { Fingerprint } from './hash'
 export { OrderedKeys } from './ordered-keys'

@@ -2,9 +2,10 @@
  * What Quorate's nodes replicate: key-value pairs, locks, queues, counters and sets behind client sessions. The same for every protocol:
  * it sees nothing of the log but the order of its commands.
  */
-import { fail, ok, type Result } from '../base'
+import { fail, ok, present, type Result } from '../base'
 import { decodeCommand, type DecodedCommand } from './commands'
 import { Counters } from './counters'
+import type { Extension, Objects, Write } from './extension'
 import { Fingerprint } from './hash'
 import { Locks } from './locks'
 import type { Operation } from './operations'
@@ -40,15 +41,24 @@ class State {
   }
 }
 
-export class ReplicatedMachine implements StateMachine {
+export class ReplicatedMachine<Added extends Extension = Extension> implements StateMachine {
   readonly #limits: SessionLimits
+  readonly #extend: (objects: Objects, machine: ReplicatedMachine) => Added | null
   #state: State
+  #extension: Added | null
   /** The next one is about as large. */
   #snapshotBytes = 0
 
-  constructor(limits: Partial<SessionLimits> = {}) {
+  constructor(limits: Partial<SessionLimits> = {}, extend: (objects: Objects, machine: ReplicatedMachine) => Added | null = () => null) {
     this.#limits = { ...SESSION_LIMITS, ...limits }
+    this.#extend = extend
     this.#state = new State(this.#limits)
+    this.#extension = extend(this.#state, this)
+  }
+
+  /** Another one after each restore. */
+  protected get extension(): Added {
+    return present(this.#extension, 'the machine was made with an extension')
   }
 
   /** Key-value pairs. */
@@ -58,7 +68,7 @@ export class ReplicatedMachine implements StateMachine {
 
   apply(bytes: Uint8Array): Uint8Array {
     const command = decodeCommand(bytes)
-    if (command === null) return BARE.malformed
+    if (command === null) return this.#extension?.apply(bytes) ?? BARE.malformed
     const { sessions } = this.#state
     switch (command.kind) {
       case 'operate': return this.#operate(command)
@@ -77,7 +87,7 @@ export class ReplicatedMachine implements StateMachine {
     const answer = this.#state.sessions.admit(clientId, sequence, lowestOutstanding)
     if (answer.kind === 'answered') return answer.reply
     if (answer.kind !== 'fresh') return BARE[answer.kind]
-    const reply = this.#carryOut(clientId, operation)
+    const reply = this.#extension?.refuse(operation) ?? this.#carryOut(clientId, operation)
     answer.session.keep(sequence, reply)
     return reply
   }
@@ -86,29 +96,35 @@ export class ReplicatedMachine implements StateMachine {
     const { sessions } = this.#state
     const known = sessions.replyToOnce(clientId, after)
     if (known !== null) return known
-    const reply = this.#carryOut(clientId, operation)
+    const reply = this.#extension?.refuse(operation) ?? this.#carryOut(clientId, operation)
     sessions.keepOnce(clientId, reply)
     return reply
   }
 
   #carryOut(clientId: string, operation: Operation): Uint8Array {
     switch (operation.kind) {
-      case 'put':
-      case 'delete':
-      case 'compare-and-swap':
-      case 'append': return BARE[this.#state.pairs.operate(operation)]
       case 'acquire':
       case 'release': return bytesOf(this.#state.locks.operate(clientId, operation))
-      case 'enqueue':
-      case 'dequeue': return bytesOf(this.#state.queues.operate(operation))
-      case 'add': return bytesOf(this.#state.counters.operate(operation))
-      case 'set-add':
-      case 'set-remove': return BARE[this.#state.sets.operate(operation)]
       case 'transact': return encodeReply(this.transact(operation.transaction))
       case 'replace': {
         const { key, value, context } = operation
         return context === null ? this.#carryOut(clientId, value === null ? { kind: 'delete', key } : { kind: 'put', key, value }) : BARE['bad-context']
       }
+      default: return this.#extension?.track?.(operation, () => this.#write(operation)) ?? this.#write(operation)
+    }
+  }
+
+  #write(operation: Write): Uint8Array {
+    switch (operation.kind) {
+      case 'put':
+      case 'delete':
+      case 'compare-and-swap':
+      case 'append': return BARE[this.#state.pairs.operate(operation)]
+      case 'enqueue':
+      case 'dequeue': return bytesOf(this.#state.queues.operate(operation))
+      case 'add': return bytesOf(this.#state.counters.operate(operation))
+      case 'set-add':
+      case 'set-remove': return BARE[this.#state.sets.operate(operation)]
     }
   }
 
@@ -126,7 +142,9 @@ export class ReplicatedMachine implements StateMachine {
 
   query(bytes: Uint8Array): Uint8Array {
     const query = decodeQuery(bytes)
-    if (query === null) return BARE.malformed
+    if (query === null) return this.#extension?.query(bytes) ?? BARE.malformed
+    const answer = this.#extension?.answer(query)
+    if (answer) return answer
     const { pairs, locks, queues, counters, sets, sessions } = this.#state
     switch (query.kind) {
       case 'versions':
@@ -148,6 +166,7 @@ export class ReplicatedMachine implements StateMachine {
     const out = new SnapshotWriter(this.#snapshotBytes * SNAPSHOT_GROWTH, this.#state.sets.size > 0)
     for (const part of this.#state.parts) part.save(out)
     this.#state.sets.save(out)
+    this.#extension?.save(out)
     this.#state.sessions.saveRest(out)
     const bytes = out.finish()
     this.#snapshotBytes = bytes.length
@@ -161,9 +180,12 @@ export class ReplicatedMachine implements StateMachine {
     const state = new State(this.#limits)
     for (const part of state.parts) part.load(reader)
     if (holdsSets(snapshot)) state.sets.load(reader)
+    const extension = this.#extend(state, this)
+    extension?.load(reader)
     state.sessions.loadRest(reader)
     if (!reader.finished) return corrupt
     this.#state = state
+    this.#extension = extension
     this.#snapshotBytes = snapshot.length
     return ok()
   }
@@ -172,6 +194,7 @@ export class ReplicatedMachine implements StateMachine {
     const print = new Fingerprint()
     for (const part of this.#state.parts) part.addTo(print)
     this.#state.sets.addTo(print)
+    this.#extension?.addTo(print)
     return print.finish().toString()
   }
 }

@@ -32,6 +32,10 @@ export class Pairs {
     return this.#pairs.get(key)
   }
 
+  all(): Iterable<readonly [string, Uint8Array]> {
+    return this.#pairs.from('')
+  }
+
   operate(operation: PairOperation): 'done' | 'not-found' | 'mismatch' | 'limit-reached' {
     const { key } = operation
     switch (operation.kind) {
@@ -76,12 +80,13 @@ export class Pairs {
   }
 
   /** Pairs of the range in order, up to both limits, but at least one where there is one. */
-  scan(range: Range, limit: number, bytesMax: number): { readonly pairs: readonly Pair[]; readonly more: boolean } {
+  scan(range: Range, limit: number, bytesMax: number, isShown?: (key: string) => boolean): { readonly pairs: readonly Pair[]; readonly more: boolean } {
     const { prefix, from, to } = range
     const pairs: Pair[] = []
     let bytes = 0
     for (const [key, value] of this.#pairs.from(from < prefix ? prefix : from)) {
       if (!key.startsWith(prefix) || (to !== null && key >= to)) break
+      if (isShown?.(key) === false) continue
       bytes += key.length + value.length
       if (pairs.length >= limit || (pairs.length > 0 && bytes > bytesMax)) return { pairs, more: true }
       pairs.push({ key, value })

@@ -15,7 +15,7 @@ interface Item extends Print {
   readonly value: Uint8Array
 }
 
-/** Items are numbered as they come, from 1 in a queue that was empty. */
+/** Items are numbered as they come, from `taken` + 1. */
 class Queue {
   #items: (Item | null)[] = []
   #head = 0
@@ -31,6 +31,10 @@ class Queue {
 
   get first(): Item | null {
     return this.#items[this.#head] ?? null
+  }
+
+  item(number: number): Item | null {
+    return this.#items[this.#head + number - this.taken - 1] ?? null
   }
 
   push(item: Item): void {
@@ -54,6 +58,22 @@ export class Queues {
   readonly #queues = new Map<string, Queue>()
   readonly #sum = new FingerprintSum()
 
+  /** A queue that was empty numbers its items from one more than this. Only shards change it. */
+  numberedAfter = 0
+
+  keys(): Iterable<string> {
+    return this.#queues.keys()
+  }
+
+  /** Returns the number before that of the head. */
+  taken(key: string): number {
+    return this.#queues.get(key)?.taken ?? this.numberedAfter
+  }
+
+  item(key: string, number: number): Uint8Array | undefined {
+    return this.#queues.get(key)?.item(number)?.value
+  }
+
   peek(key: string): Uint8Array | undefined {
     return this.#queues.get(key)?.first?.value
   }
@@ -64,7 +84,7 @@ export class Queues {
 
   operate(operation: QueueOperation): Reply {
     if (operation.kind === 'dequeue') return this.#dequeue(operation.key)
-    const queue = this.#queues.get(operation.key) ?? new Queue(0)
+    const queue = this.#queues.get(operation.key) ?? new Queue(this.numberedAfter)
     if (queue.length >= QUEUE_ITEMS_MAX) return { kind: 'limit-reached' }
     this.#enqueue(operation.key, queue, operation.value)
     return { kind: 'done' }

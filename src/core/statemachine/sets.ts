@@ -22,6 +22,14 @@ export class Sets {
     return [...this.#sets.get(key) ?? []].sort().map(fromHex)
   }
 
+  keys(): Iterable<string> {
+    return this.#sets.keys()
+  }
+
+  has(key: string, element: Uint8Array): boolean {
+    return this.#sets.get(key)?.has(toHex(element)) ?? false
+  }
+
   operate({ kind, key, value }: SetOperation): 'done' | 'not-found' | 'limit-reached' {
     if (kind === 'set-remove') return this.#remove(key, toHex(value))
     return value.length > ELEMENT_BYTES_MAX ? 'limit-reached' : this.#add(key, toHex(value))

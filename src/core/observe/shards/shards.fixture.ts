@@ -8,7 +8,7 @@ export const entry = (id: number, slots: string, members: readonly string[]): Sh
   ({ id, slots, version: 1, founders: members, members, wanted: members, preferredLeader: members[0] ?? '', isLeaving: false })
 
 export const SHOP: ShardTable = {
-  version: 1, commit: 'two-phase', nextGroupId: 5, nextMoveId: 1, moves: [],
+  version: 1, commit: 'two-phase', nextGroupId: 5, nextMoveId: 1, plan: { id: 0, kind: 'create', added: null, removed: null }, moves: [],
   groups: [entry(1, '0-239', ['n1', 'n2', 'n3']), entry(2, '240-521', ['n2', 'n4', 'n5']), entry(3, '522-771', ['n3', 'n4', 'n5']), entry(4, '772-1023', ['n5', 'n1', 'n3'])],
 }
 
