@@ -28,6 +28,8 @@ export interface StartedAgent {
   readonly startedWith: NodeStart | null
   /** Its word that it is ready, if it has said that already. */
   readonly ready: unknown
+  /** An older keeper leaves this out. It would drop the shards from a start without a word. */
+  readonly knowsShards?: true
 }
 
 export type KeeperNews =

@@ -10,7 +10,7 @@ import { call, stream } from './define'
 import { acceptLoss, clusterId, clusterName, memberPort, nodeId, protocolOptions } from './fields'
 import { CANCELLABLE, type Operation } from './operations'
 import { ENTER_CODES, REACH_CODES, REJECTED_CODES } from './reach'
-import { COMMIT_PROTOCOLS, shardGroupId, type HalfDone, type RecoveredGroup } from './shards'
+import { COMMIT_PROTOCOLS, shardGroupId, type Losses } from './shards'
 
 /** `damaged`: its process refuses to run with the log that it finds. `unknown`: it ran on another host, and no longer answers. */
 export type NodeProcessState = 'starting' | 'running' | 'paused' | 'stopped' | 'killed' | 'failed' | 'damaged' | 'unknown'
@@ -151,10 +151,9 @@ export interface MemberChanged {
   readonly nodeId: string
 }
 
-/** The lists are left out unless the cluster is sharded. */
 export interface ClusterRecovered extends MemberChanged {
-  readonly groups?: readonly RecoveredGroup[]
-  readonly halfDone?: readonly HalfDone[]
+  /** Left out unless the cluster is sharded. */
+  readonly losses?: Losses
 }
 
 const LIFE_ERRORS = ['port-in-use', 'no-space', 'start-failed', 'unreachable', ...REJECTED_CODES, 'log-corrupt', 'wrong-folder', 'not-a-sandbox'] as const
@@ -187,7 +186,7 @@ const newClusterSchema = v.pipe(
     port: v.exactOptional(memberPort),
     ...sshEntries,
   }),
-  v.check(({ nodes, protocol }) => PROTOCOLS[protocol ?? 'raft'].sizes.includes(nodes), 'The protocol takes other numbers of nodes.'),
+  v.check(({ nodes, protocol, shards }) => shards !== undefined || PROTOCOLS[protocol ?? 'raft'].sizes.includes(nodes), 'The protocol takes other numbers of nodes.'),
   v.check(({ protocol, options }) => options === undefined || areOptionsOf(protocol ?? 'raft', options), 'The protocol has none of these options.'),
 )
 export type NewCluster = v.InferOutput<typeof newClusterSchema>
@@ -212,6 +211,7 @@ export const sandboxContract = {
    * if no host is reached.
    */
   'sandbox.reach': call<null>()(v.object({ clusterId, ...sshEntries }), ['not-a-sandbox', ...REACH_CODES, ...ENTER_CODES, ...LIFE_ERRORS], CREATE_TIMEOUT_MS),
+  /** Answers for a sharded cluster once its groups take writes, as `sandbox.create` does. */
   'sandbox.start': call<null>()(v.object({ clusterId }), LIFE_ERRORS),
   /** Asks its hosts now whether another console has started it. Starts no member. */
   'sandbox.look': call<null>()(v.object({ clusterId }), ['not-a-sandbox']),
@@ -233,13 +233,13 @@ export const sandboxContract = {
     ['too-many', 'not-caught-up', 'may-lose-writes', ...REACH_CODES, ...ENTER_CODES, ...CONTROL_ERRORS, ...LIFE_ERRORS],
     CREATE_TIMEOUT_MS,
   ),
-  /** To the most up-to-date voter where `to` is null. Answers once another leads. A sharded cluster needs `group`; 0 is its configuration group. */
+  /** To the most up-to-date voter where `to` is null. Answers once another leads. `group`: of a sharded cluster; 0 or left out: its configuration group. */
   'sandbox.transfer': call<null>()(v.object({ clusterId, to: v.nullable(nodeId), group: v.exactOptional(shardGroupId) }), CONTROL_ERRORS),
   /**
    * Goes on without a majority that is lost for good, led by the node that holds the most. What only the lost members
    * held is lost. `name` repeats the name of the cluster.
    */
-  'sandbox.recover': call<ClusterRecovered>()(v.object({ clusterId, name: v.string() }), ['name-mismatch', 'still-quorate', ...CONTROL_ERRORS, ...LIFE_ERRORS]),
+  'sandbox.recover': call<ClusterRecovered>()(v.object({ clusterId, name: v.string() }), ['name-mismatch', 'still-quorate', ...CONTROL_ERRORS, ...LIFE_ERRORS], CREATE_TIMEOUT_MS),
   /** Brings a cluster back whose terms or ballots are used up, so that nobody can be elected. All members must answer. `name` repeats its name. */
   'sandbox.restartTerms': call<null>()(v.object({ clusterId, name: v.string() }), ['name-mismatch', 'nothing-to-do', 'wrong-state', 'protocol-unsupported', 'not-a-sandbox', ...LIFE_ERRORS]),
   /** What `sandbox.setOptions` would do. Changes nothing. What is left out stays as it is. */

@@ -4,12 +4,15 @@ import { fail, ok, type Failure, type Result } from '../core/base'
 import type { ProtocolName } from '../core/machine'
 import type { Move, MoveProgress, ShardTable, SlotRanges } from '../core/observation'
 import { PROTOCOLS, type ProtocolOptions } from '../core/protocols'
+import { GROUPS_MAX, REPLICAS } from '../core/shards'
 import { call } from './define'
 import { clusterId } from './fields'
+import { REJECTED_CODES } from './reach'
 
-export const SHARDS_MAX = 32
-/** Every group has this many members. */
-export const SHARD_NODES_MIN = 3
+export const SHARDS_MAX = GROUPS_MAX
+/** Every group has three members. */
+export const SHARD_NODES_MIN = REPLICAS
+export const SHARD_NODES_MAX = 9
 export const COMMIT_PROTOCOLS = ['two-phase', 'three-phase'] as const satisfies readonly ShardTable['commit'][]
 export const THREE_PHASE_WARNING = 'Three-phase commit is for learning. During a partition, one group may commit what another aborts.'
 
@@ -29,8 +32,9 @@ export function checkShards({ protocol, nodes, shards, commit, options, isOnHost
   if (shards === undefined) return commit === undefined ? ok() : refused('Only a sharded cluster has a commit protocol.', `Give it from 1 to ${SHARDS_MAX} shards.`)
   if (!Number.isInteger(shards) || shards < 1 || shards > SHARDS_MAX) return refused('A cluster cannot have this number of shards.', `Give shards a number from 1 to ${SHARDS_MAX}.`)
   if (PROTOCOLS[protocol].mayShard !== true) return refused(`A ${PROTOCOLS[protocol].title} cluster cannot have shards: they are Raft groups.`, 'Choose the protocol raft, or leave the shards out.')
-  const sizes = PROTOCOLS[protocol].sizes.filter((size) => size >= SHARD_NODES_MIN)
-  if (!sizes.includes(nodes)) return refused(`A sharded cluster needs at least ${SHARD_NODES_MIN} nodes.`, `Give nodes one of ${sizes.join(', ')}.`)
+  if (!Number.isInteger(nodes) || nodes < SHARD_NODES_MIN || nodes > SHARD_NODES_MAX) {
+    return refused(`A sharded cluster cannot have ${nodes} ${nodes === 1 ? 'node' : 'nodes'}.`, `Give nodes a number from ${SHARD_NODES_MIN} to ${SHARD_NODES_MAX}.`)
+  }
   if (commit === 'three-phase' && isOnHosts) return refused(`${THREE_PHASE_WARNING} So only local clusters have it.`, 'Choose two-phase, or leave the hosts out.')
   return checkShardOptions(options)
 }
@@ -52,6 +56,8 @@ export const shardChangeSchema = v.variant('kind', [
   v.object({ kind: v.literal('balance') }),
   /** Goes on with a change that stopped or was cancelled. */
   v.object({ kind: v.literal('continue') }),
+  /** Moves back what the last change has moved. */
+  v.object({ kind: v.literal('undo') }),
 ])
 export type ShardChange = v.InferOutput<typeof shardChangeSchema>
 
@@ -100,7 +106,7 @@ export interface ShardsPlan {
   readonly refused: Failure<ShardsRefusal> | null
 }
 
-/** What the forced recovery of a sharded cluster did to one group. Group 0 is the configuration group. */
+/** What the forced recovery of a sharded cluster does to one group. Group 0 is the configuration group. */
 export interface RecoveredGroup {
   readonly group: number
   /** The member whose log the group goes on with. Null if none was left: its keys are lost. */
@@ -118,6 +124,15 @@ export interface HalfDone {
   readonly keyCount: number
 }
 
+/** What a forced recovery gives up. */
+export interface Losses {
+  /** The groups that have lost their majority. */
+  readonly groups: readonly RecoveredGroup[]
+  readonly halfDone: readonly HalfDone[]
+  /** More transactions are in doubt than the members name. */
+  readonly hasMore: boolean
+}
+
 const ERRORS = ['not-sharded', 'no-table', 'not-a-sandbox'] as const
 
 export const shardsContract = {
@@ -125,5 +140,7 @@ export const shardsContract = {
   /** Returns what `shards.change` would do. Changes nothing. */
   'shards.plan': call<ShardsPlan>()(v.object({ clusterId, change: shardChangeSchema }), ERRORS),
   /** Answers once the table has the change. The members carry it out, and `sandbox.watch` reports how far they are. `sandbox.cancel` takes it back. */
-  'shards.change': call<ShardsPlan>()(v.object({ clusterId, change: shardChangeSchema }), [...ERRORS, ...PLAN_REFUSALS, 'group-refused', 'unknown-outcome', 'no-space']),
+  'shards.change': call<ShardsPlan>()(v.object({ clusterId, change: shardChangeSchema }), [...ERRORS, ...PLAN_REFUSALS, 'group-refused', 'no-such-member', 'unknown-outcome', 'port-in-use', 'no-space', 'start-failed', 'unreachable', ...REJECTED_CODES]),
+  /** Returns what `sandbox.recover` would give up. Changes nothing. */
+  'shards.losses': call<Losses>()(v.object({ clusterId }), ERRORS),
 } as const

@@ -1,7 +1,7 @@
 export { isForMembersOnly } from './codes'
 export { ConfigurationMachine } from './configuration'
 export * from './moves'
-export { NODES_MAX, REPLICAS, type ShardNode } from './placement'
+export { NODES_MAX, placeGroups, REPLICAS, type ShardNode } from './placement'
 export * from './procedure'
 export { ShardMachine } from './shard'
 export { decodeOwnedScan, decodeSizes, encodeOwnedScan, SIZES_QUERY, type SlotSize } from './shard-queries'

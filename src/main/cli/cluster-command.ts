@@ -1,6 +1,7 @@
 /** `quorate cluster`: makes clusters, and tells how they live and end. */
-import { Command, Option } from 'commander'
+import { Command, InvalidArgumentError, Option } from 'commander'
 import { PORT_MAX, PORT_MIN } from '../../contract/fields'
+import { checkShards, COMMIT_PROTOCOLS, SHARD_NODES_MAX, SHARD_NODES_MIN, SHARDS_MAX, THREE_PHASE_WARNING } from '../../contract/shards'
 import type { ProtocolDescription, ProtocolName } from '../../core/machine'
 import { checkShape, OPTION_NAMES, PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
 import { attachAddress, detach, forget } from './attached'
@@ -12,6 +13,7 @@ import { failed, inForm, type Outcome } from './outcome'
 import { flagOf, parseProtocolOptions, type GivenProtocolOptions } from './protocol-options'
 import { parseInteger } from './quantities'
 import { attach, remove, start, status, stop, upgrade, type UpRequest } from './sandbox'
+import { shardsCommand } from './shards/command'
 import { hostOf, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
 import { ADDRESSES_HELP, EXAMPLE_ADDRESS, readTarget, withTargetOptions, type GivenTargetOptions } from './target'
 
@@ -32,9 +34,18 @@ interface GivenForNew extends Given, GivenProtocolOptions {
   readonly protocol: ProtocolName
   readonly nodes?: string
   readonly witnesses?: string
+  readonly shards?: string
+  readonly commit?: (typeof COMMIT_PROTOCOLS)[number]
   readonly name?: string
   readonly hosts?: string
   readonly port?: string
+}
+
+const SHARDED_COUNTS = `with --shards, ${SHARD_NODES_MIN} to ${SHARD_NODES_MAX}`
+
+function nodeCount(text: string): string {
+  if (NODE_COUNTS.includes(countIn(text)) || (countIn(text) >= SHARD_NODES_MIN && countIn(text) <= SHARD_NODES_MAX)) return text
+  throw new InvalidArgumentError(`Allowed choices are ${NODE_COUNTS.join(', ')}; ${SHARDED_COUNTS}.`)
 }
 
 function upCommand(options: ClusterCommandOptions, finish: Finish): Command {
@@ -44,12 +55,17 @@ function upCommand(options: ClusterCommandOptions, finish: Finish): Command {
     .addOption(new Option('--protocol <protocol>', 'how the nodes replicate').choices(PROTOCOL_NAMES).default('raft'))
     .option('--hosts <list>', 'run it on these hosts of your SSH configuration, where it needs no console; db2=10.0.0.5 names the address that hosts use among themselves')
     .option('--port <port>', 'the port of the member on each host, also of later members; further members on a host get the following ports (default: any free ports)')
-    .addOption(new Option('--nodes <count>', 'how many nodes hold the data (default: 3; 4 for pbft)').choices(NODE_COUNTS.map(String)))
+    .addOption(new Option('--nodes <count>', `how many nodes hold the data (default: 3; 4 for pbft; ${SHARDED_COUNTS})`).choices(NODE_COUNTS.map(String)).argParser(nodeCount))
+    .option('--shards <count>', `spread the keys over this many Raft groups, 1 to ${SHARDS_MAX}; more can be added later (default: one group for good)`)
+    .addOption(new Option('--commit <protocol>', 'with --shards: how transactions commit; three-phase is for local clusters (default: two-phase)').choices(COMMIT_PROTOCOLS))
     .option('--witnesses <count>', 'primary-backup, chain: further members that only vote on who belongs (default: 0)')
     .option('--name <name>', 'the same, by an option')
   for (const name of OPTION_NAMES) command.addOption(flagOf(name))
   return withCommonOptions(command).addOption(dataOption(options.dataDirectory))
-    .action(async (named: string | undefined, given: GivenForNew) => { finish(inForm(await create(named, given, options), given.json)) })
+    .action(async (named: string | undefined, given: GivenForNew) => {
+      const made = inForm(await create(named, given, options), given.json)
+      finish(given.json === true && given.commit === 'three-phase' && made.stderr === undefined ? { ...made, stderr: `Warning: ${THREE_PHASE_WARNING}\n` } : made)
+    })
 }
 
 const countIn = (text: string): number => (/^\d+$/.test(text) ? Number(text) : Number.NaN)
@@ -61,13 +77,16 @@ function nodesOn(hosts: number | undefined, witnesses: number, sizes: ProtocolDe
 }
 
 async function create(named: string | undefined, given: GivenForNew, options: ClusterCommandOptions): Promise<Outcome> {
-  const { protocol } = given
+  const { protocol, commit } = given
   if (named !== undefined && given.name !== undefined && named !== given.name) return failed({ code: 'usage', message: `The cluster is named twice: ${named} and ${given.name}.`, hint: 'Name it once.' })
   const { title, sizes } = PROTOCOLS[protocol]
   const hosts = given.hosts?.split(',').map((each) => hostOf(each.trim()))
   const witnesses = countIn(given.witnesses ?? '0')
   const nodes = given.nodes === undefined ? nodesOn(hosts?.length, witnesses, sizes) : countIn(given.nodes)
-  if (!sizes.includes(nodes)) {
+  const shards = given.shards === undefined ? undefined : countIn(given.shards)
+  const sharded = checkShards({ protocol, nodes, shards, commit, isOnHosts: hosts !== undefined })
+  if (!sharded.ok) return failed({ ...sharded.error, code: 'usage' })
+  if (shards === undefined && !sizes.includes(nodes)) {
     return failed({ code: 'usage', message: `A ${title} cluster cannot have ${String(nodes)} nodes.`, hint: `Give --nodes one of ${sizes.join(', ')}.${hosts === undefined ? '' : ' Hosts may run several of them.'}` })
   }
   const port = given.port === undefined ? null : parseInteger(given.port, PORT_MIN, PORT_MAX, 'port for a member')
@@ -77,7 +96,7 @@ async function create(named: string | undefined, given: GivenForNew, options: Cl
   const runWith = parseProtocolOptions(protocol, given, nodes)
   return runWith.ok ? options.up({
     dataDirectory: given.data, name: named ?? given.name ?? LOCAL_CLUSTER, nodes, protocol, ...(given.nodes !== undefined && { mustHave: nodes + witnesses }), ...(witnesses > 0 && { witnesses }),
-    ...(runWith.value !== null && { options: runWith.value }), ...(hosts && { hosts }), ...(port && { port: port.value }), ...sshOptions(given), nodeFile: given.nodeFile,
+    ...(runWith.value !== null && { options: runWith.value }), ...(shards !== undefined && { shards }), ...(commit && { commit }), ...(hosts && { hosts }), ...(port && { port: port.value }), ...sshOptions(given), nodeFile: given.nodeFile,
   }) : failed(runWith.error)
 }
 
@@ -110,6 +129,7 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
   add('status [name]', 'nodes, processes and faults in force', (given, name) => status(given.data, name, given))
   cluster.addCommand(faultCommand(options.dataDirectory, finish))
   cluster.addCommand(optionsCommand(options.dataDirectory, finish))
+  cluster.addCommand(shardsCommand(options.dataDirectory, finish))
   for (const command of memberCommands(options.dataDirectory, finish)) cluster.addCommand(command)
   return cluster.addHelpText('after', `
 Examples:
@@ -118,6 +138,8 @@ Examples:
   $ quorate cluster create hasty --protocol pbft --tentative
   $ quorate cluster create line --protocol chain --witnesses 2
   $ quorate cluster create carts --protocol quorum --read 2 --write 2 --conflicts siblings
+  $ quorate cluster create shop --nodes 5 --shards 4
+  $ quorate cluster shards shop add
   $ quorate cluster lie generals n1 equivocate
   $ quorate cluster create fast --reads lease --forwarding --snapshot-after 5000
   $ quorate cluster options fast --set snapshot-after=20000

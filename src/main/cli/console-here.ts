@@ -1,6 +1,7 @@
 /** A console in this process: for as long as a command takes, or until the person at the terminal ends it. */
 import path from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { isUnderWay } from '../../contract/operations'
 import { MEMORY_ONLY, type Log } from '../../contract/ports'
 import { fail, ok, type Result } from '../../core/base'
 import type { ClusterState } from '../../core/observe'
@@ -157,7 +158,9 @@ async function settled(client: ConsoleClient, clusterId: string): Promise<void> 
     if (view.ok && KNOWN.includes(view.value.derivation.state)) knownAtMs = Math.min(knownAtMs, performance.now())
     const haveAllAnswered = view.ok && view.value.moment.expected.every(({ id }) => view.value.moment.observations.some((each) => each.nodeId === id && each.reachability === 'ok'))
     const isKnown = knownAtMs < Infinity && (haveAllAnswered || performance.now() - knownAtMs > LATECOMERS_MS)
-    if (!state.ok || (isKnown && (state.value.phase === 'running' || view.ok && view.value.derivation.state === 'stopped'))) return
+    // A move that an earlier console began may have ended long ago. The first look at it says.
+    const isUnseen = state.ok && state.value.operation?.kind === 'shards' && isUnderWay(state.value.operation) && state.value.operation.shards === undefined
+    if (!state.ok || (isKnown && !isUnseen && (state.value.phase === 'running' || view.ok && view.value.derivation.state === 'stopped'))) return
     await sleep(LOOK_MS)
   }
 }

@@ -7,8 +7,10 @@ import { supported } from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
 import { EXIT_CODES_HELP } from './exit-codes'
 import { clusterOption, dataOption, type Finish, type SandboxOptions } from './fault-command'
-import { failed, inForm, printed, type Outcome } from './outcome'
+import { failed, inForm, printable, printed, type Outcome } from './outcome'
 import { describeAfter, onCluster, unknownNode, untilEnded } from './sandbox'
+import { parseGroup } from './shards/command'
+import { describeLosses } from './shards/words'
 import { hostOf, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
 
 export function memberCommands(fallback: string, finish: Finish): readonly Command[] {
@@ -126,21 +128,31 @@ async function changeMember(options: MemberOptions, change: Change): Promise<Out
   }, options), options.json)
 }
 
+interface TransferOptions extends SandboxOptions {
+  readonly group?: string
+}
+
 function transferCommand(fallback: string, finish: Finish): Command {
   return new Command('transfer').description('hand leadership to a voter; to the most up-to-date one where none is named').argument('[node]')
+    .option('--group <group>', 'in this group of a sharded cluster (default: 0, the configuration group)')
     .addOption(clusterOption()).addOption(dataOption(fallback))
-    .action(async (node: string | undefined, options: SandboxOptions) => { finish(await transfer(options, node ?? null)) })
+    .action(async (node: string | undefined, options: TransferOptions) => { finish(await transfer(options, node ?? null)) })
     .addHelpText('after', `
 Examples:
   $ quorate cluster transfer
   $ quorate cluster transfer n3 --cluster demo
+  $ quorate cluster transfer n3 --group 2 --cluster shop
 ${EXIT_CODES_HELP}`)
 }
 
-async function transfer(options: SandboxOptions, to: string | null): Promise<Outcome> {
+async function transfer(options: TransferOptions, to: string | null): Promise<Outcome> {
+  const group = options.group === undefined ? null : parseGroup(options.group)
+  if (group?.ok === false) return failed(group.error)
   return onCluster(options.data, options.cluster, async (connection, info) => {
-    const done = await connection.call('sandbox.transfer', { clusterId: info.id, to })
-    return done.ok ? printed(to === null ? 'Leadership was handed on.' : `Leadership was handed to ${to}.`) : failed(done.error)
+    const done = await connection.call('sandbox.transfer', { clusterId: info.id, to, ...(group && { group: group.value }) })
+    const state = await connection.call('sandbox.state', { clusterId: info.id })
+    const of = group?.value ? ` of group ${group.value}` : state.ok && state.value.shards ? ' of the configuration group' : ''
+    return done.ok ? printed(`Leadership${of} was handed ${to === null ? 'on' : `to ${to}`}.`) : failed(done.error)
   })
 }
 
@@ -152,6 +164,7 @@ function recoverCommand(fallback: string, finish: Finish): Command {
     .action(async (name: string, options: SandboxOptions) => { finish(await recover(name, options)) })
     .addHelpText('after', `
 Writes that only the lost members held are lost, even acknowledged ones. Bring the members back instead wherever that is possible.
+In a sharded cluster only the groups that have lost their majority are forced. Without --accept-loss the command says what would be lost.
 
 Examples:
   $ quorate cluster recover demo --accept-loss
@@ -162,8 +175,14 @@ ${EXIT_CODES_HELP}`)
 async function recover(name: string, { data, acceptLoss, restartTerms }: SandboxOptions & { acceptLoss?: boolean; restartTerms?: boolean }): Promise<Outcome> {
   return onCluster(data, name, async (connection, info) => {
     if (acceptLoss !== true && restartTerms !== true) return mustAccept(connection, info)
-    const done = await connection.call(restartTerms === true ? 'sandbox.restartTerms' : 'sandbox.recover', { clusterId: info.id, name })
-    return done.ok ? describeAfter(connection, info) : failed(done.error)
+    if (restartTerms === true) {
+      const restarted = await connection.call('sandbox.restartTerms', { clusterId: info.id, name })
+      return restarted.ok ? describeAfter(connection, info) : failed(restarted.error)
+    }
+    const done = await connection.call('sandbox.recover', { clusterId: info.id, name }, { timeoutMs: CREATE_TIMEOUT_MS })
+    if (!done.ok) return failed(done.error)
+    const after = await describeAfter(connection, info)
+    return done.value.losses === undefined ? after : { ...after, stdout: printable([...describeLosses(done.value.losses), after.stdout].join('\n')) }
   })
 }
 
@@ -173,8 +192,10 @@ async function mustAccept(connection: ConsoleClient, info: ClusterInfo): Promise
   const possible = supported(state.value.protocol, 'recover')
   if (!possible.ok) return failed(possible.error)
   const lost = state.value.nodes.filter((node) => node.state !== 'running').map(({ nodeId }) => nodeId)
+  const losses = state.value.shards && await connection.call('shards.losses', { clusterId: info.id })
+  const inGroups = losses?.ok === true ? describeLosses(losses.value).map((line) => `\n  ${line}`).join('') : ''
   return failed({
-    code: 'usage', message: `Writes that only ${lost.length === 0 ? 'the lost members' : lost.join(' and ')} hold would be lost for good, even acknowledged ones.`,
+    code: 'usage', message: `Writes that only ${lost.length === 0 ? 'the lost members' : lost.join(' and ')} hold would be lost for good, even acknowledged ones.${inGroups}`,
     hint: 'Bring members back if they can come back. If they cannot, repeat this with --accept-loss.',
   })
 }

@@ -3,6 +3,7 @@ import type { ClusterInfo } from '../../contract/clusters'
 import type { InputOf } from '../../contract/define'
 import { isUnderWay, type Operation } from '../../contract/operations'
 import { CREATE_TIMEOUT_MS, type Fault, type FaultInForce, type LinkFault, type NewCluster, type sandboxContract, type SandboxNode, type SandboxState } from '../../contract/sandbox'
+import { THREE_PHASE_WARNING } from '../../contract/shards'
 import type { ProtocolName } from '../../core/machine'
 import { fail, ok, type Result } from '../../core/base'
 import { PROTOCOLS, toleratedBy, type ProtocolOptions } from '../../core/protocols'
@@ -110,11 +111,12 @@ export function crowdedHosts(protocol: ProtocolName, nodes: readonly Pick<Sandbo
 }
 
 function describeState(info: ClusterInfo, state: SandboxState): string {
-  const rows = state.nodes.map((node) => [`  ${node.nodeId}`, node.member === 'voter' ? '' : node.member, node.state, node.pid === null ? '' : `pid ${String(node.pid)}`,
+  const rows = state.nodes.map((node) => [`  ${node.nodeId}`, node.member === 'voter' || state.shards ? '' : node.member, node.state, node.pid === null ? '' : `pid ${String(node.pid)}`,
     node.host === undefined ? `port ${String(node.port)}` : `on ${node.host}, port ${String(node.port)}`, node.reason ?? ''])
   const left = state.formerHosts?.map((host) => `Warning: ${host} was out of reach, so a former member may still be there. Removing the cluster clears it, if the host is back.`) ?? []
+  const unsafe = state.shards?.commit === 'three-phase' ? [`Warning: ${THREE_PHASE_WARNING}`] : []
   const faults = state.faults.map((fault) => `  ${fault.id}: ${describeFault(fault)}`)
-  return [`${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}): ${state.phase}`, columns(rows), ...crowdedHosts(state.protocol, state.nodes, state.options), ...left, ...(state.isGone ? ['Another console has removed this cluster from its hosts. Remove it here too.'] : []), ...(faults.length === 0 ? [] : ['Faults in force', ...faults])].join('\n')
+  return [`${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}${state.shards ? ', sharded' : ''}): ${state.phase}`, columns(rows), ...crowdedHosts(state.protocol, state.nodes, state.options), ...unsafe, ...left, ...(state.isGone ? ['Another console has removed this cluster from its hosts. Remove it here too.'] : []), ...(faults.length === 0 ? [] : ['Faults in force', ...faults])].join('\n')
 }
 
 export async function status(dataDirectory: string, name: string | undefined, ssh: GivenSshOptions): Promise<Outcome> {
@@ -191,6 +193,9 @@ export async function up(connection: Calls, wanted: Wanted): Promise<Outcome> {
   const state = await connection.call('sandbox.state', { clusterId: known.id })
   if (state.ok && mustHave !== undefined && state.value.nodes.length !== mustHave) {
     return failed({ code: 'usage', message: `${name} exists already, with ${String(state.value.nodes.length)} nodes.`, hint: 'Give the new cluster another name, or change this one with `quorate cluster member add`.' })
+  }
+  if (state.ok && wanted.shards !== undefined && state.value.shards?.commit !== (wanted.commit ?? state.value.shards?.commit ?? null)) {
+    return failed({ code: 'usage', message: `${name} exists already, ${state.value.shards ? `with ${state.value.shards.commit} commit` : 'without shards'}.`, hint: 'Give the new cluster another name.' })
   }
   const started = await connection.call('sandbox.start', { clusterId: known.id })
   return started.ok ? describeStarted(connection, known) : failed(started.error)

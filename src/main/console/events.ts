@@ -3,7 +3,9 @@ import type { ConsoleSentenceKey } from '../../contract/console-sentences'
 import type { RecordedEvent } from '../../contract/history'
 import type { Operation } from '../../contract/operations'
 import type { Fault, SandboxNode } from '../../contract/sandbox'
+import type { Losses } from '../../contract/shards'
 import type { ClusterEvent } from '../../core/observe'
+import { CONFIGURATION_GROUP } from '../../core/shards'
 
 export type NewEvent = Omit<RecordedEvent, 'id'>
 type Parameters = RecordedEvent['sentence']['parameters']
@@ -64,8 +66,22 @@ function endEvent({ kind, steps, phase }: Operation, done: number, reason: strin
     if (phase === 'done') return consoleEvent('operation-members-changed', 'event.upgrade-done', about)
     return consoleEvent('operation-members-changed', 'event.upgrade-stopped', warning, { done, all: steps.length, reason })
   }
+  if (kind === 'shards') return consoleEvent('operation-shards-changed', phase === 'done' ? 'event.shards-done' : phase === 'failed' ? 'event.shards-stopped' : 'event.shards-cancelled', phase === 'done' ? about : warning, { reason })
   const [name = '–', old = '–'] = steps.map(({ nodeId }) => nodeId)
+  if (steps.length > 0 && (kind === 'add' || kind === 'remove')) {
+    if (phase !== 'done') return consoleEvent('operation-members-changed', 'event.members-change-failed', warning, { name, reason })
+    return consoleEvent('operation-members-changed', kind === 'add' ? 'event.members-joined' : 'event.members-remove', { ...about, nodeId: name }, { name })
+  }
   if (kind !== 'replace') return consoleEvent('operation-members-changed', 'event.members-unknown', warning, { reason })
   if (phase === 'done') return consoleEvent('operation-members-changed', 'event.members-replaced', { ...about, nodeId: name }, { name, old })
   return consoleEvent('operation-members-changed', 'event.members-replace-failed', warning, { name, old, reason })
 }
+
+/** What the forced recovery of a sharded cluster has given up. */
+export const lossEvents = ({ groups, halfDone }: Losses, about: About): readonly NewEvent[] => [
+  ...groups.map(({ group, survivor, lost, slots }) => {
+    const key = survivor === null ? 'event.group-given-up' : group === CONFIGURATION_GROUP ? 'event.configuration-recovered' : 'event.group-recovered'
+    return consoleEvent('operation-members-changed', key, about, { group, slots, name: survivor ?? '–', lost: lost.join(', ') })
+  }),
+  ...halfDone.map(({ id, keys, keyCount }) => consoleEvent('operation-members-changed', 'event.half-done', about, { transaction: id, keys: [...keys, ...(keyCount > keys.length ? ['…'] : [])].join(', ') })),
+]

@@ -44,7 +44,7 @@ export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thre
 const NOT_KEPT: AlertPersistence = { open: () => [], save: () => true, resolved: () => [], at: () => [] }
 
 /** Events of changes that may cost an election. */
-const CHANGES = ['operation-members-changed', 'operation-options-changed']
+const CHANGES = ['operation-members-changed', 'operation-options-changed', 'operation-shards-changed']
 
 const HISTORY_FILE = 'history.db'
 

@@ -6,13 +6,14 @@ import type { InputOf } from '../../contract/define'
 import type { ConsoleSentenceKey } from '../../contract/console-sentences'
 import type { loadContract, LoadState } from '../../contract/load'
 import type { NewCluster, sandboxContract, SandboxMemberChange, SandboxState } from '../../contract/sandbox'
+import { checkShards } from '../../contract/shards'
 import { checkShape, PROTOCOLS } from '../../core/protocols'
 import type { Handlers } from '../../wire/handlers'
-import { consoleEvent, faultEvent, type NewEvent } from './events'
+import { consoleEvent, faultEvent, lossEvents, type NewEvent } from './events'
 import { optionsHandlers } from './options-handlers'
 import type { Hosts } from './hosts'
 import type { Registry } from './registry'
-import { placesOf, risksWrites, type ClusterFile, type Sandbox } from './sandbox'
+import { placesOf, risksWrites, untilLed, type ClusterFile, type Sandbox } from './sandbox'
 import type { Notices } from './system'
 import type { Topic } from './topic'
 
@@ -53,15 +54,16 @@ export async function startTelling(clusterId: string, options: Pick<SandboxHandl
 }
 
 /** Creates it and has it listed; it is not started yet. */
-export async function createSandboxCluster({ name, nodes, witnesses, protocol = 'raft', options: runWith, hosts, port, sshConfig, acceptNew = false, allowCommands = false }: NewCluster, options: SandboxHandlersOptions) {
+export async function createSandboxCluster({ name, nodes, witnesses, shards, commit, protocol = 'raft', options: runWith, hosts, port, sshConfig, acceptNew = false, allowCommands = false }: NewCluster, options: SandboxHandlersOptions) {
   const { sandbox, registry, onEvent, nowMs } = options
   if (registry.nameTaken(name)) return nameTaken(name)
-  const possible = checkShape({ protocol, nodes, witnesses, options: runWith })
+  const sharded = checkShards({ protocol, nodes, shards, commit, options: runWith, isOnHosts: hosts !== undefined })
+  const possible = sharded.ok ? checkShape({ protocol, nodes, witnesses, options: runWith }) : sharded
   if (!possible.ok) return possible
   const found = await Promise.all((hosts ?? []).map((host) => options.hosts.find(host.name, { address: host.address ?? null, config: sshConfig ?? null, acceptNew, allowCommands })))
   const lost = found.find((each) => !each.ok)
   if (lost?.ok === false) return lost
-  const created = await sandbox.create(name, nodes, protocol, runWith, { places: found.flatMap((each) => (each.ok ? [each.value] : [])), port, witnesses })
+  const created = await sandbox.create(name, nodes, protocol, runWith, { places: found.flatMap((each) => (each.ok ? [each.value] : [])), port, witnesses, shards, commit })
   if (!created.ok) return created
   const info = sandboxInfo(created.value)
   const { clusterId } = created.value
@@ -119,7 +121,8 @@ function lifeHandlers(options: SandboxHandlersOptions): LifeHandlers {
       const created = await createSandboxCluster(wanted, options)
       if (!created.ok) return created
       // Nodes come up while the window already shows them.
-      void startTelling(created.value.id, options)
+      const started = startTelling(created.value.id, options)
+      if (wanted.shards !== undefined) await started.then(() => untilLed(sandbox.cluster(created.value.id), true))
       return created
     },
     'sandbox.attach': async (wanted) => {
@@ -136,6 +139,7 @@ function lifeHandlers(options: SandboxHandlersOptions): LifeHandlers {
       onWanted()
       const started = await sandbox.start(clusterId)
       if (started.ok) onEvent(consoleEvent('operation-cluster-started', 'event.cluster-started', about(clusterId), { cluster: registry.get(clusterId)?.name ?? clusterId }))
+      if (started.ok) await untilLed(sandbox.cluster(clusterId))
       return started
     },
     'sandbox.look': ({ clusterId }) => sandbox.look(clusterId),
@@ -223,12 +227,14 @@ function memberHandlers({ sandbox, hosts, registry, onEvent, nowMs, onWanted }: 
       const givenUp = cluster && 'nodeId' in change && risksWrites(cluster, change.nodeId) ? change.nodeId : null
       const changed = await sandbox.changeMembers(clusterId, change, host?.value)
       if (changed.ok && givenUp !== null) onEvent(consoleEvent('operation-members-changed', 'event.members-given-up', { atMs: nowMs(), clusterId, nodeId: givenUp, severity: 'critical' }, { name: givenUp }))
+      // In a sharded cluster these have only begun. Their end is the event.
+      if (changed.ok && cluster?.file.shards !== undefined && (change.kind === 'add' || change.kind === 'remove')) return changed
       const name = changed.ok ? changed.value.nodeId : ''
       told(clusterId, changed.ok ? name : null, memberEvent(change, name), changed, change.kind === 'replace' || change.kind === 'refill' ? { name, old: change.nodeId } : { name })
       return changed
     },
-    'sandbox.transfer': async ({ clusterId, to }) => {
-      const done = await sandbox.transferLeadership(clusterId, to)
+    'sandbox.transfer': async ({ clusterId, to, group }) => {
+      const done = await sandbox.transferLeadership(clusterId, to, group)
       told(clusterId, to, to === null ? 'event.leadership-handed-on' : 'event.leadership-handed-to', done, to === null ? {} : { name: to })
       return done
     },
@@ -247,7 +253,11 @@ function memberHandlers({ sandbox, hosts, registry, onEvent, nowMs, onWanted }: 
         told(clusterId, null, 'event.members-recovered', done)
         return done
       }
-      const { nodeId, lost } = done.value
+      const { nodeId, lost, losses } = done.value
+      if (losses !== undefined) {
+        for (const event of lossEvents(losses, { atMs: nowMs(), clusterId, severity: 'critical' })) onEvent(event)
+        return ok({ nodeId, losses })
+      }
       onEvent(consoleEvent('operation-members-changed', 'event.members-recovered', { atMs: nowMs(), clusterId, nodeId, severity: 'critical' },
         { name: nodeId, lost: lost.length > 0 ? lost.join(', ') : 'others' }))
       return ok({ nodeId })

@@ -245,6 +245,8 @@ export class ConsoleService {
     const { log, nowMs } = this.options
     return new Sandbox({
       directory: this.directory.file('sandboxes'), hostOf: ({ host }) => this.hosts.of(host), log, nowMs,
+      // Members on one host fail together, though nobody has named its zone.
+      zoneOf: (clusterId, { nodeId, host }) => this.registry.zonesOf(clusterId).get(nodeId) ?? (host ? this.settings.get().zones[host.name] ?? `host ${host.name}` : null),
       onObservation: this.live.observed,
       onState: (state) => this.sandboxChanged(state),
       onMembers: (clusterId) => this.expectMembers(clusterId),
@@ -374,7 +376,7 @@ export class ConsoleService {
       ...conflictHandlers(this.sandboxOptions()),
       ...clusterHandlers({ registry, live, lists }), ...groupHandlers({ registry, live, past: recorder.past }),
       ...sandboxHandlers(this.sandboxOptions()),
-      ...shardHandlers(),
+      ...shardHandlers(this.sandboxOptions()),
       ...loadHandlers(this.sandboxOptions()),
       ...this.probes.handlers,
       ...hostHandlers({ desk: this.desk, ways: this.ways, used: this.usedHosts }),

@@ -1,1 +1,1 @@
-export { Runner, type Step, type Work } from './runner'
+export { Runner, type Step, type Watch, type Work } from './runner'

@@ -2,8 +2,8 @@
  * Carries out operations on one cluster, one at a time. How far each member is lies on disk before anything is done to the member. If the console ends in
  * the middle, the next one goes on from there, or says where the operation stopped.
  */
-import { fail, ok, type Failure, type Result } from '../../../core/base'
-import { isUnderWay, type MemberStep, type Operation } from '../../../contract/operations'
+import { diff, fail, ok, type Failure, type Result } from '../../../core/base'
+import { isUnderWay, type MemberStep, type Operation, type ShardsProgress } from '../../../contract/operations'
 import type { Folder, HostCode } from '../hosts'
 import { readJournal, writeJournal } from './journal'
 
@@ -19,6 +19,9 @@ export interface Step {
   readonly run: (at: MemberStep, forMs: number) => Promise<Result<MemberStep>>
 }
 
+/** Looks at what the members carry out by themselves, and returns how far they are; called until that has ended. */
+export type Watch = (isCancelling: boolean) => Promise<Result<ShardsProgress | 'done' | 'cancelled'>>
+
 export interface Work<Value = unknown, Code extends string = string> {
   readonly kind: Operation['kind']
   /** What a later console makes the same work of. Left out if it cannot. */
@@ -26,6 +29,8 @@ export interface Work<Value = unknown, Code extends string = string> {
   /** Comes before the steps. If this fails, nothing has begun. An earlier console may have done it already. */
   readonly begin: () => Promise<Result<Value, Code>>
   readonly steps?: readonly Step[]
+  /** Comes after the steps. */
+  readonly watch?: Watch
   /** Takes back what has begun, while a member catches up: later it goes on to its end. Left out if it can end between any two members. */
   readonly undo?: () => Promise<Result<unknown>>
 }
@@ -53,6 +58,9 @@ export class Runner {
   private data: unknown = null
   private isBegun = false
   private isOpen = true
+  private watch: Watch | null = null
+  /** The operation is only shown: it has no journal. */
+  private isShown = false
   /** Somebody has asked for a change, which is looked at. */
   private isClaimed = false
   /** What an earlier console left, until it is taken up. */
@@ -85,10 +93,10 @@ export class Runner {
     if (why !== null) return fail('wrong-state', why, 'Look at its members, then ask again.')
     if (left !== null && left !== 'unreadable') return fail('wrong-state', 'An earlier change of this cluster was interrupted and has not ended.', 'Start the cluster, and it goes on. Then ask again.')
     this.data = data
-    this.isBegun = false
+    this.isBegun = this.isShown = false
     const written = await this.enter({ kind, startedAtMs: this.options.nowMs(), phase: 'running', steps: steps.map(({ nodeId, from }) => ({ nodeId, step: from })), failure: null })
     const begun = written.ok ? await begin() : written
-    if (begun.ok && steps.length > 0) void this.carryOut(work)
+    if (begun.ok && (steps.length > 0 || work.watch)) void this.carryOut(work)
     else await this.enter(begun.ok ? null : before)
     return begun
   }
@@ -104,10 +112,26 @@ export class Runner {
     const work = again(operation.kind, data)
     this.data = data
     this.isBegun = isBegun
+    this.isShown = false
     void this.enter({ ...operation, phase: isCancelled ? 'cancelling' : 'running', failure: null })
     const isSame = operation.steps.map(({ nodeId }) => nodeId).join() === work?.steps?.map(({ nodeId }) => nodeId).join() || (operation.steps.length === 0 && work?.steps === undefined)
     if (work === null || !isSame) await this.end('failed', INTERRUPTED)
     else void this.goOn(work)
+  }
+
+  /** Shows what the members carry out though this console has not begun it. An operation of its own comes first. */
+  async show(kind: Operation['kind'], watch: Watch): Promise<void> {
+    if ((await (this.left ??= readJournal(this.options.folder))) !== null || this.refusal !== null || !this.isOpen) return
+    this.isShown = true
+    void this.enter({ kind, startedAtMs: this.options.nowMs(), phase: 'running', steps: [], failure: null })
+    void this.keepWatch(watch)
+  }
+
+  /** Ends an operation that is only watched, so that another can begin. The members go on with it. */
+  async abandon(failure: Failure): Promise<void> {
+    if (this.watch === null) return
+    this.watch = null
+    await this.end('failed', failure)
   }
 
   /** Ends an operation of this kind as soon as nothing would be left half done, in a later console if need be. Returns false if none is under way. */
@@ -132,7 +156,7 @@ export class Runner {
     return isCancelled && undone.ok ? this.end('cancelled', null) : this.end('failed', undone.ok ? begun.error : undone.error)
   }
 
-  private async carryOut({ steps = [], undo }: Work): Promise<void> {
+  private async carryOut({ steps = [], undo, watch }: Work): Promise<void> {
     this.isBegun = true
     await this.enter(this.current)
     const at = ({ nodeId }: Step): MemberStep => this.current?.steps.find((each) => each.nodeId === nodeId)?.step ?? 'done'
@@ -153,7 +177,26 @@ export class Runner {
       if (next !== step || ran.value !== before) sinceMs = performance.now()
       step = next
     }
-    return this.end('done', null)
+    return watch ? this.keepWatch(watch) : this.end('done', null)
+  }
+
+  private async keepWatch(watch: Watch): Promise<void> {
+    this.watch = watch
+    while (this.isOpen && this.watch === watch) {
+      const seen = await watch(this.current?.phase === 'cancelling')
+      if (this.watch !== watch) return
+      if (!seen.ok) return this.abandon(seen.error)
+      if (typeof seen.value === 'string') {
+        this.watch = null
+        return this.end(seen.value, null)
+      }
+      // Progress is not written down: the members know it.
+      if (this.current !== null && diff(this.current.shards, seen.value) !== undefined) {
+        this.current = { ...this.current, shards: seen.value }
+        this.options.onChange()
+      }
+      await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
+    }
   }
 
   private with({ nodeId }: Step, step: MemberStep): Operation | null {
@@ -172,7 +215,7 @@ export class Runner {
     if (!isUnderWay(operation)) void this.options.claim?.(false)
     this.options.onChange()
     const { data, isBegun } = this
-    const entry = operation === null || !isUnderWay(operation) ? null : { operation, isBegun, isCancelled: operation.phase === 'cancelling', data }
+    const entry = operation === null || this.isShown || !isUnderWay(operation) ? null : { operation, isBegun, isCancelled: operation.phase === 'cancelling', data }
     this.writing = this.writing.then(() => writeJournal(this.options.folder, entry))
     return this.writing
   }

@@ -106,7 +106,7 @@ export function wordOf(nodeId: string, leaderId: string | null, members: Iterabl
 
 /** The local clusters of a console that hears only what is named in `heard`. */
 export const sandboxIn = (directory: string, hostOf: SandboxOptions['hostOf'], heard: Partial<SandboxOptions> = {}): Sandbox => new Sandbox({
-  directory, hostOf, nowMs: Date.now, log: { info: () => {}, warn: () => {}, error: () => {} },
+  directory, hostOf, zoneOf: () => null, nowMs: Date.now, log: { info: () => {}, warn: () => {}, error: () => {} },
   onObservation: () => {}, onState: () => {}, onMembers: () => {}, onLoadState: () => {}, onLoadSample: () => {}, ...heard,
 })
 

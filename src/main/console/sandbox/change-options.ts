@@ -4,6 +4,7 @@ import { fail, ok } from '../../../core/base'
 import { derive, say, type ClusterDerivation } from '../../../core/observe'
 import { changedOptions, checkShape, optionChanges, optionNames, OPTIONS, PROTOCOLS, type OptionChange, type ProtocolOptions } from '../../../core/protocols'
 import { areOptionsOf, type OptionsPlan, type OptionsRefusal } from '../../../contract/sandbox'
+import { checkShardOptions } from '../../../contract/shards'
 import type { Cluster } from './cluster'
 import type { LifeCode } from './node'
 import { leaderLast, leaderOf, votes } from './rollout-rules'
@@ -26,6 +27,8 @@ export async function planOptions(cluster: Cluster, wanted: ProtocolOptions): Pr
   }
   const possible = checkShape({ protocol, nodes: cluster.file.nodes.length, options: wanted })
   if (!possible.ok) return possible
+  const sharded = cluster.file.shards === undefined ? ok() : checkShardOptions(wanted)
+  if (!sharded.ok) return sharded
   const before = cluster.file.options ?? {}
   // Options with their default value need no remembering.
   const options = changedOptions(protocol, {}, { ...before, ...wanted })

@@ -6,7 +6,10 @@ import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import { MEMBER_KINDS } from '../../../core/machine'
 import { PROTOCOL_NAMES, type ProtocolOptions } from '../../../core/protocols'
+import { SHARDED_PROTOCOL } from '../../../core/wire'
 import { clusterId, clusterName, memberPort, protocolOptions, sandboxNodeId } from '../../../contract/fields'
+import { shardTableSchema } from '../../../contract/shard-schemas'
+import { shardGroupId } from '../../../contract/shards'
 import { localFolder, type Folder, type Host, type HostCode } from '../hosts'
 import type { MemberFolder } from './credentials'
 import { SANDBOX_LIMITS } from './limits'
@@ -47,6 +50,13 @@ const schema = v.object({
   options: v.exactOptional(protocolOptions),
   /** How many forced recoveries were begun. Each one ends the sessions of clients; left out: none. */
   recoveries: v.exactOptional(v.pipe(v.number(), v.safeInteger(), v.minValue(0))),
+  /** Left out unless it is sharded. Its nodes are then the voters and learners of the configuration group. */
+  shards: v.exactOptional(v.object({
+    /** The members keep the table of today. */
+    firstTable: shardTableSchema,
+    /** How many forced recoveries were begun in each group that has had any. */
+    recoveries: v.exactOptional(v.array(v.object({ group: shardGroupId, count: v.pipe(v.number(), v.safeInteger(), v.minValue(0)) }))),
+  })),
   /** The members that it was created with: what a log begins with. */
   founders: members,
   nodes: v.pipe(
@@ -83,7 +93,14 @@ const firstVersion = v.pipe(
     return { ...rest, version: 2, protocol: 'raft', founders: voters, nodes: voters, nextNode: nodes.length + 1 }
   }),
 )
-const anyVersion = v.union([schema, firstVersion])
+/** A sharded cluster is stored as a kind of its own. So an older console names it and leaves it alone, and does not start it as one Raft group. */
+const sharded = v.pipe(
+  v.object({ ...schema.entries, protocol: v.literal(SHARDED_PROTOCOL), shards: v.unwrap(schema.entries.shards) }),
+  v.transform((file): ClusterFile => ({ ...file, protocol: 'raft' })),
+)
+export const asStored = (file: ClusterFile): object => (file.shards === undefined ? file : { ...file, protocol: SHARDED_PROTOCOL })
+
+const anyVersion = v.union([schema, sharded, firstVersion])
 
 /** Returns null if this is no cluster file of any version. */
 export function parseClusterFile(content: unknown): ClusterFile | null {
@@ -96,7 +113,7 @@ const ofAnyKind = v.object({ name: clusterName, protocol: v.pipe(v.string(), v.r
 /** Names a cluster whose kind this console does not know; null if the content is anything else. */
 export function unknownKind(content: unknown): string | null {
   const parsed = v.safeParse(ofAnyKind, content)
-  if (!parsed.success || PROTOCOL_NAMES.some((known) => known === parsed.output.protocol)) return null
+  if (!parsed.success || [...PROTOCOL_NAMES, SHARDED_PROTOCOL].includes(parsed.output.protocol)) return null
   return `${JSON.stringify(parsed.output.name)} is a cluster of the kind "${parsed.output.protocol}", which this console does not know. A newer Quorate made it.`
 }
 
@@ -125,7 +142,7 @@ export const homeOf = (sandboxes: string, clusterId: string): Folder => localFol
 export const memberFolder = ({ clusterId }: Pick<ClusterFile, 'clusterId'>, member: Placed, hostOf: HostOf): MemberFolder =>
   ({ nodeId: member.nodeId, folder: hostOf(member).folder(`${clusterId}/${member.nodeId}`) })
 
-export const writeClusterFile = (home: Folder, file: ClusterFile): Promise<Result<null, HostCode>> => home.write(FILE, `${JSON.stringify(file, null, 2)}\n`)
+export const writeClusterFile = (home: Folder, file: ClusterFile): Promise<Result<null, HostCode>> => home.write(FILE, `${JSON.stringify(asStored(file), null, 2)}\n`)
 
 export interface FoundClusters {
   readonly files: readonly ClusterFile[]

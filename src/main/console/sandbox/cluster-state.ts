@@ -30,6 +30,7 @@ export function describeCluster(cluster: Described, nodes: readonly Node[], faul
   return {
     ...(sshConfig !== undefined && { sshConfig }),
     ...(file.recoveries !== undefined && { recoveries: file.recoveries }),
+    ...(file.shards && { shards: { commit: file.shards.firstTable.commit } }),
     ...(formerPlaces(file).length > 0 && { formerHosts: formerPlaces(file).map(({ name }) => name) }),
     clusterId, protocol, phase, nodes: nodes.map((node) => asHeard(asLeft(node.describe(), cluster), cluster.observation(node.nodeId))), faults,
     credentialsFile: home.path(CREDENTIALS_FILE),

@@ -26,6 +26,7 @@ import { addressOf, nodeStart } from './node-start'
 import type { ClusterOptions } from './owner'
 import { askRound, NodePoll } from './poll'
 import { Proofs } from './proofs'
+import { groupIn } from './shards/groups'
 import { isUnreached, startMembers } from './starting'
 
 export type NodeAction = 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'resume'
@@ -246,10 +247,13 @@ export class Cluster {
 
   /** Put to whoever leads. */
   control(control: Control): Promise<Result<null, ControlCode>> {
-    const ask = (request: GroupControl) => this.controls.askLeader(request, () =>
-      leadershipOrder([...this.latest.values()]).flatMap((nodeId) => this.nodes.get(nodeId)?.node ?? []).filter(({ state }) => state === 'running'))
-    if (control.kind !== 'change-members' || !hasConfigurationGroup(this.protocol)) return ask({ control })
-    return changeBothGroups(control, { nodes: this.remembered.nodes, answers: (nodeId) => this.node(nodeId)?.state === 'running' && !isSilent(this.latest.get(nodeId)), ask })
+    if (control.kind !== 'change-members' || !hasConfigurationGroup(this.protocol)) return this.askLeader({ control })
+    return changeBothGroups(control, { nodes: this.remembered.nodes, answers: (nodeId) => this.node(nodeId)?.state === 'running' && !isSilent(this.latest.get(nodeId)), ask: (request) => this.askLeader(request) })
+  }
+
+  askLeader(request: GroupControl): Promise<Result<null, ControlCode>> {
+    const asked = (all: readonly NodeObservation[]) => (typeof request.group === 'number' ? groupIn(all, request.group).words : all)
+    return this.controls.askLeader(request, () => leadershipOrder(asked([...this.latest.values()])).flatMap((nodeId) => this.node(nodeId) ?? []).filter(({ state }) => state === 'running'))
   }
 
   node(nodeId: string): Node | undefined {
@@ -311,19 +315,13 @@ export class Cluster {
     return this.options.write()
   }
 
-  /** Its log is gone: it may start with none, and gets it from the others. */
-  beginRefill(nodeId: string): void {
-    const refilled = ({ lived: _, ...node }: FileNode): FileNode => ({ ...node, refills: true })
-    this.remember({ ...this.remembered, nodes: this.remembered.nodes.map((each) => (each.nodeId === nodeId ? refilled(each) : each)) })
-  }
-
   /** The group may say otherwise than what is remembered, and is right. Who has answered has run. */
   private rememberAnswers(): void {
     const nodes = asAnswered(this.remembered.nodes, this.latest)
     if (nodes !== this.remembered.nodes) this.remember({ ...this.remembered, nodes: [...nodes] })
   }
 
-  private remember(file: ClusterFile): void {
+  remember(file: ClusterFile): void {
     this.remembered = file
     this.options.onNodes()
     this.options.onState(file.clusterId)
@@ -355,7 +353,7 @@ export class Cluster {
       },
       linkRules: () => rulesFor(nodeId, this.remembered.nodes.map((each) => each.nodeId), this.faults.map((each) => each.fault)),
       behaviour: () => this.lies.get(nodeId)?.lie ?? 'honest',
-      addresses: () => ({ members: this.members, recoveries: this.remembered.recoveries ?? 0 }),
+      addresses: () => ({ members: this.members, recoveries: this.remembered.recoveries ?? 0, ...(this.file.shards?.recoveries && { groupRecoveries: this.file.shards.recoveries }) }),
       isLost: () => this.lost.includes(nodeId), mayReturn: async () => !(await this.options.follow()),
     })
     const poll = new NodePoll({ clusterId, node, nowMs, onObservation: (observation) => this.observed(observation) })

@@ -10,7 +10,7 @@ import { fail, ok, type Result } from '../../../core/base'
 import { clusterId, clusterName } from '../../../contract/fields'
 import type { Folder, Host, HostCode, Place } from '../hosts'
 import { orAfter } from '../time/or-after'
-import { parseClusterFile, placeSchema, unknownKind, writeClusterFile, type ClusterFile, type HostOf } from './cluster-file'
+import { asStored, parseClusterFile, placeSchema, unknownKind, writeClusterFile, type ClusterFile, type HostOf } from './cluster-file'
 import { AUTHORITY_FILE, CLIENT_KEY_FILE } from './credentials'
 import { SANDBOX_LIMITS } from './limits'
 
@@ -53,7 +53,7 @@ async function copiesOf(home: Folder, file: ClusterFile): Promise<readonly { rea
   const clientKey = await home.readPrivate(CLIENT_KEY_FILE)
   const key = new Uint8Array(randomBytes(KEY_BYTES))
   const parts = places.length === 1 ? [key] : await split(key, places.length, most(places.length))
-  const sealed = seal(key, JSON.stringify({ file, secrets: { [AUTHORITY_FILE]: authority, ...(clientKey !== null && { [CLIENT_KEY_FILE]: clientKey }) } }))
+  const sealed = seal(key, JSON.stringify({ file: asStored(file), secrets: { [AUTHORITY_FILE]: authority, ...(clientKey !== null && { [CLIENT_KEY_FILE]: clientKey }) } }))
   const hosts = places.map(({ name, address, directory }) => ({ name, address, directory }))
   return places.map((place, i) => ({ place, copy: { version: 1, clusterId: file.clusterId, name: file.name, revision: file.revision ?? 0, hosts, part: Buffer.from(parts[i] ?? []).toString('base64'), sealed } }))
 }

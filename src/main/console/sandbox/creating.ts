@@ -1,8 +1,10 @@
 /** A new cluster: where its members run, and the files that they need. */
 import { randomUUID } from 'node:crypto'
-import { ok, type Result } from '../../../core/base'
+import { fail, ok, type Result } from '../../../core/base'
 import type { ProtocolName } from '../../../core/machine'
+import type { ShardTable } from '../../../core/observation'
 import { PROTOCOLS, type ProtocolOptions } from '../../../core/protocols'
+import { firstTable } from '../../../core/shards'
 import type { Place } from '../hosts'
 import { homeOf, memberFolder, writeClusterFile, type ClusterFile } from './cluster-file'
 import { makeCredentials, makeSigningKeys } from './credentials'
@@ -11,6 +13,7 @@ import type { LifeCode } from './node'
 import { tickFor } from './node-start'
 import type { SandboxOptions } from './owner'
 import { choosePort } from './ports'
+import { votersAmong } from './shards/voters'
 
 export interface Placement {
   /** The members are dealt out to these hosts in turn; none: this machine. */
@@ -19,6 +22,9 @@ export interface Placement {
   readonly port?: number | undefined
   /** How many members that only vote follow those with data. */
   readonly witnesses?: number | undefined
+  /** How many groups hold the data at first; left out: it is not sharded. */
+  readonly shards?: number | undefined
+  readonly commit?: ShardTable['commit'] | undefined
 }
 
 interface Wanted extends Placement {
@@ -29,7 +35,7 @@ interface Wanted extends Placement {
 }
 
 /** Changes nothing. */
-export async function planCluster({ name, count, protocol, options, places = [], port: first, witnesses = 0 }: Wanted, { hostOf, nowMs }: SandboxOptions, clusters: readonly ClusterFile[]): Promise<Result<ClusterFile, LifeCode>> {
+export async function planCluster({ name, count, protocol, options, places = [], port: first, witnesses = 0, shards, commit }: Wanted, { hostOf, zoneOf, nowMs }: SandboxOptions, clusters: readonly ClusterFile[]): Promise<Result<ClusterFile, LifeCode>> {
   const founders: ClusterFile['founders'] = []
   const fixed = first === undefined ? {} : { port: first }
   for (let i = 1; i <= count + witnesses; i += 1) {
@@ -40,10 +46,16 @@ export async function planCluster({ name, count, protocol, options, places = [],
     founders.push({ ...member, port: port.value, member: i <= count ? 'voter' : 'witness' })
   }
   const heard = places.length > 1 ? await hearEachOther(founders, hostOf) : ok(0)
-  return heard.ok ? ok({
+  if (!heard.ok) return heard
+  const file: ClusterFile = {
     version: 2, clusterId: `sandbox-${randomUUID().slice(0, 8)}`, name, createdAtMs: nowMs(), running: false, protocol,
     ...(options === undefined ? {} : { options }), founders, nodes: founders, nextNode: founders.length + 1, ...fixed, ...tickFor(heard.value),
-  }) : heard
+  }
+  if (shards === undefined) return ok(file)
+  const nodes = founders.map((each) => ({ id: each.nodeId, zone: zoneOf(file.clusterId, each) }))
+  const [table, voters] = [firstTable(shards, nodes, commit), votersAmong(nodes)]
+  const members = founders.map((each) => (voters.includes(each.nodeId) ? each : { ...each, member: 'learner' as const }))
+  return table.ok ? ok({ ...file, founders: members, nodes: members, shards: { firstTable: table.value } }) : fail('start-failed', table.error.message, table.error.hint)
 }
 
 export async function makeFiles(file: ClusterFile, { directory, hostOf }: SandboxOptions): Promise<Result<ClusterFile, LifeCode>> {

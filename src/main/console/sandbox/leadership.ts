@@ -9,7 +9,7 @@ const leads = (group: GroupObservation): boolean => group.role === 'leader' || g
 
 const fenceOf = (group: GroupObservation | undefined): bigint => (group === undefined || isUnknown(group.fence) ? -1n : group.fence.value)
 
-function leadersFirst(observations: readonly NodeObservation[]): NodeObservation[] {
+export function leadersFirst(observations: readonly NodeObservation[]): NodeObservation[] {
   const rank = (observation: NodeObservation): readonly [number, bigint] => {
     const group = groupOf(observation)
     return [group !== undefined && leads(group) ? 0 : 1, -fenceOf(group)]

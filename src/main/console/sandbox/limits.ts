@@ -38,6 +38,12 @@ export const SANDBOX_LIMITS = {
   replaceChangeTimeoutMs: 30_000,
   /** After the swap it is waited for so long until the leader says what the new member is. */
   replaceToldTimeoutMs: 1_000,
+  /** A group of a sharded cluster has so long to copy its data to a new member. */
+  replicaCopyTimeoutMs: 30 * 60_000,
+  /** After a start, the groups of a sharded cluster have so long to elect their leaders. */
+  groupsLedTimeoutMs: 15_000,
+  /** After a balance, the preferred leaders have so long to take over. */
+  spreadLeadersTimeoutMs: 15_000,
   /** While a replica of PBFT is refilled: how often it is looked at whether it waits for another view. */
   refillLookEveryMs: 1_000,
   /** Other hosts have so long to say whether another console changes the cluster. */

@@ -5,6 +5,7 @@ import { fail, ok } from '../../../core/base'
 import { MEMBER_KINDS } from '../../../core/machine'
 import { derive } from '../../../core/observe'
 import { hasConfigurationGroup, PROTOCOLS, supported } from '../../../core/protocols'
+import { CONFIGURATION_GROUP } from '../../../core/shards'
 import { acceptLoss, sandboxNodeId } from '../../../contract/fields'
 import type { SandboxMemberChange } from '../../../contract/sandbox'
 import type { Work } from '../operations'
@@ -16,6 +17,8 @@ import { addMember, memberAddress, nextNode, removeMember, risksWrites, type Cha
 import { refillInPlace } from './refill'
 import { replacement, swapOf } from './replacement'
 import { committedAmong, hasCaughtUp, leaderOf } from './rollout-rules'
+import { transferInGroup } from './shards/leaders'
+import { changeShardMembers } from './shards/members'
 import { steadyMoment } from './steady-moment'
 
 export type TransferCode = ControlCode | 'protocol-unsupported' | 'wrong-state' | 'not-found'
@@ -26,6 +29,7 @@ export async function changeMembers(cluster: Cluster, change: SandboxMemberChang
   if (!changeable.ok && change.kind !== 'refill') return changeable
   if (cluster.phase !== 'running') return fail('wrong-state', 'The cluster is not running.', 'Start it first.')
   if (change.kind !== 'add' && cluster.node(change.nodeId) === undefined) return fail('not-found', `There is no node ${change.nodeId} in this cluster.`)
+  if (cluster.file.shards !== undefined) return change.kind === 'refill' && !isDamaged(cluster, change.nodeId) ? notDamaged(change.nodeId) : changeShardMembers(cluster, change, host)
   const possible = hasKindFor(cluster, change)
   if (!possible.ok) return possible
   const decided = change.kind === 'refill' ? await mayRefill(cluster, change.nodeId) : await mayDecide(cluster)
@@ -73,9 +77,12 @@ async function mayDecide(cluster: Cluster): Promise<Result<null, MemberCode>> {
 const bringBack = ({ protocol }: Cluster): string =>
   `Bring members back until a majority answers${hasConfigurationGroup(protocol) ? ', with one that was not left out' : ''}.${supported(protocol, 'recover').ok ? ' If they are lost for good, `quorate cluster recover NAME --accept-loss` goes on with what is left.' : ''}`
 
+const isDamaged = (cluster: Cluster, nodeId: string): boolean => cluster.node(nodeId)?.state === 'damaged'
+const notDamaged = (nodeId: string) => fail('wrong-state', `${nodeId} is not damaged.`, 'To put another in its place all the same, replace it.')
+
 /** The group itself lets the new node in and the damaged one go, which takes a quorum without the damaged one: a process that does not run has no voice. */
 async function mayRefill(cluster: Cluster, nodeId: string): Promise<Result<null, MemberCode>> {
-  if (cluster.node(nodeId)?.state !== 'damaged') return fail('wrong-state', `${nodeId} is not damaged.`, 'To put another in its place all the same, replace it.')
+  if (!isDamaged(cluster, nodeId)) return notDamaged(nodeId)
   // Nobody has to let it in: it waits by itself until it has heard enough of the others.
   if (PROTOCOLS[cluster.protocol].leaderless === true) return ok(null)
   const moment = await steadyMoment(cluster)
@@ -97,11 +104,12 @@ async function promoteMember(cluster: Cluster, nodeId: string): Promise<Changed>
   return promoted.ok ? ok({ nodeId }) : promoted
 }
 
-/** `to` null: to the most up-to-date voter. */
-export async function transferLeadership(cluster: Cluster, to: string | null): Promise<Result<null, TransferCode>> {
+/** `to` null: to the most up-to-date voter. `group`: of a sharded cluster. */
+export async function transferLeadership(cluster: Cluster, to: string | null, group?: number): Promise<Result<null, TransferCode>> {
   const transferable = supported(cluster.protocol, 'transfer-leadership')
   if (!transferable.ok) return transferable
   if (cluster.phase !== 'running') return fail('wrong-state', 'The cluster is not running.', 'Start it first.')
   if (to !== null && cluster.node(to) === undefined) return fail('not-found', `There is no node ${to} in this cluster.`)
-  return cluster.control({ kind: 'transfer-leadership', to })
+  if (cluster.file.shards !== undefined) return transferInGroup(cluster, group ?? CONFIGURATION_GROUP, to)
+  return group === undefined ? cluster.control({ kind: 'transfer-leadership', to }) : fail('not-found', 'This cluster has a single group.', 'Name no group.')
 }

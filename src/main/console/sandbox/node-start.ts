@@ -28,6 +28,7 @@ export function nodeStart(file: ClusterFile, node: ClusterFile['nodes'][number],
     protocol, options: optionsOf(protocol, options), forced: null, timing: timingOf(file),
     keys: publicKeys === undefined ? null : { privateKeyFile: folder.path(SIGNING_KEY_FILE), publicKeys, ...(clientKey === undefined ? {} : { clientKey }) },
     ...(file.recoveries === undefined ? {} : { recoveries: file.recoveries }),
+    ...(file.shards && { shards: file.shards }),
     ...(proofs === undefined ? {} : { proofs }),
     ...(refills === undefined ? {} : { isRefill: refills }),
   }

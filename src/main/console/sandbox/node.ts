@@ -2,7 +2,7 @@
 import type { Failure, Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import { PROTOCOLS, type ProtocolOptions } from '../../../core/protocols'
-import type { AgentFailureCode, ForcedStart, FromAgent, NodeStart, ToAgent } from '../../../contract/agent'
+import type { AgentFailureCode, FromAgent, NodeStart, ToAgent } from '../../../contract/agent'
 import { AGENT_LIMITS } from '../../../contract/agent'
 import type { NodeProcessState, SandboxNode } from '../../../contract/sandbox'
 import type { NodeObservation } from '../../../core/observation'
@@ -44,7 +44,7 @@ export class Node {
   /** The process was ended because it said nothing while it started. */
   private isStuck = false
   /** For the next start only. */
-  private forced: ForcedStart | null = null
+  private forced: Pick<NodeStart, 'forced' | 'shards'> | null = null
   private restartedTerm: number | null = null
   private starting: Promise<Result<null, LifeCode>> | null = null
   /** Settles the start under way. */
@@ -197,7 +197,7 @@ export class Node {
   }
 
   /** Restarted to go on without the majority. */
-  async restartForced(forced: ForcedStart): Promise<Result<null, LifeCode>> {
+  async restartForced(forced: Pick<NodeStart, 'forced' | 'shards'>): Promise<Result<null, LifeCode>> {
     await this.stop()
     this.forced = forced
     return this.untilReady()
@@ -329,7 +329,7 @@ export class Node {
   }
 
   private configure(process: Agent): void {
-    if (process.startedWith === null) process.post({ ...this.startedWith, forced: this.forced, ...(this.restartedTerm === null ? {} : { restartedTerm: this.restartedTerm }) })
+    if (process.startedWith === null) process.post({ ...this.startedWith, forced: null, ...this.forced, ...(this.restartedTerm === null ? {} : { restartedTerm: this.restartedTerm }) })
     this.forced = null
     this.restartedTerm = null
     // Before it opens a socket: faults that are in force hold from its first message on.

@@ -1,5 +1,5 @@
 /** What the domain, each cluster in it, and each node is given by its owner. */
-import type { Behaviour, FromAgent, LinkRule, NodeStart, PeerAddress } from '../../../contract/agent'
+import type { Behaviour, FromAgent, LinkRule, NodeStart, ToAgent } from '../../../contract/agent'
 import type { LoadSample, LoadState } from '../../../contract/load'
 import type { SandboxState } from '../../../contract/sandbox'
 import type { Log } from '../../../contract/ports'
@@ -7,12 +7,16 @@ import type { Result } from '../../../core/base'
 import type { MemberKind } from '../../../core/machine'
 import type { NodeObservation } from '../../../core/observation'
 import type { Folder, Host, HostCode } from '../hosts'
-import type { ClusterFile, HostOf } from './cluster-file'
+import type { ClusterFile, HostOf, Placed } from './cluster-file'
+
+/** Returns the name of what a member fails together with; null if there is nothing. */
+type ZoneOf = (clusterId: string, member: Placed) => string | null
 
 export interface SandboxOptions {
   /** Holds one folder for each cluster. */
   readonly directory: string
   readonly hostOf: HostOf
+  readonly zoneOf: ZoneOf
   readonly log: Log
   /** Console clock, milliseconds since 1970. */
   readonly nowMs: () => number
@@ -30,6 +34,7 @@ export interface ClusterOptions {
   /** The cluster's own folder, on the console's machine. */
   readonly home: Folder
   readonly hostOf: HostOf
+  readonly zoneOf: ZoneOf
   readonly log: Log
   readonly nowMs: () => number
   readonly onState: (clusterId: string) => void
@@ -70,7 +75,7 @@ export interface NodeOptions {
   /** Its host ended and is back. Returns whether the node is still wanted there. */
   readonly mayReturn: () => Promise<boolean>
   /** Where the members of the cluster are now; asked for at every start. */
-  readonly addresses: () => { readonly members: readonly PeerAddress[]; readonly recoveries: number }
+  readonly addresses: () => Omit<Extract<ToAgent, { kind: 'members' }>, 'kind'>
 }
 
 export interface OwnedCluster {

@@ -7,11 +7,13 @@ import { fail, ok } from '../../../core/base'
 import { derive } from '../../../core/observe'
 import { hasConfigurationGroup, supported } from '../../../core/protocols'
 import { AGENT_LIMITS } from '../../../contract/agent'
+import type { Losses } from '../../../contract/shards'
 import type { Cluster } from './cluster'
 import { fullestFirst, leadershipOrder, membersByLeader } from './leadership'
 import { SANDBOX_LIMITS } from './limits'
 import type { MemberCode } from './joining'
 import type { LifeCode } from './node'
+import { planRecovery, recoverGroups } from './shards/recovery'
 import { steadyMoment } from './steady-moment'
 
 export type RecoverCode = Exclude<MemberCode, 'too-many' | 'not-caught-up' | 'may-lose-writes'> | 'still-quorate'
@@ -21,14 +23,29 @@ export interface Recovered {
   readonly nodeId: string
   /** Who was given up. */
   readonly lost: readonly string[]
+  /** Left out unless the cluster is sharded. */
+  readonly losses?: Losses
 }
 
 export async function recoverCluster(cluster: Cluster): Promise<Result<Recovered, RecoverCode>> {
+  // A move that waits for a lost group would keep that group from being recovered.
+  const losses = cluster.operations.refusal !== null && cluster.file.shards !== undefined ? await planRecovery(cluster) : null
+  if (losses?.ok === true && losses.value.groups.length > 0) {
+    await cluster.operations.abandon(fail('wrong-state', 'A group is being recovered by force.', 'Look at the shards afterwards: the move goes on, or is taken back.').error)
+  }
+  return cluster.operations.start({ kind: 'recover', begin: () => recover(cluster) })
+}
+
+async function recover(cluster: Cluster): Promise<Result<Recovered, RecoverCode>> {
   const recoverable = supported(cluster.protocol, 'recover')
   if (!recoverable.ok) return recoverable
   if (cluster.phase !== 'running') return fail('wrong-state', 'The cluster is not running.', 'Start it first: its members may all be there.')
+  if (cluster.file.shards !== undefined) {
+    const losses = await recoverGroups(cluster)
+    return losses.ok ? ok({ ...(await forget(cluster)), losses: losses.value }) : losses
+  }
   // An earlier console may have ended once the survivor had been told.
-  if (cluster.lost.length > 0 && (await isLedWithout(cluster, cluster.lost))) return forget(cluster)
+  if (cluster.lost.length > 0 && (await isLedWithout(cluster, cluster.lost))) return ok(await forget(cluster))
   const moment = await steadyMoment(cluster)
   const { state, configuration } = derive(moment, moment.atMs)
   if (state !== 'no-quorum') {
@@ -55,14 +72,14 @@ export async function recoverCluster(cluster: Cluster): Promise<Result<Recovered
   if (!(await isLedWithout(cluster, lost))) {
     return fail('unknown-outcome', `${survivor.nodeId} was told to go on without the others, and the group does not do so yet.`, 'Heal cut links and let all that are left answer. Then look again, and repeat this if nobody leads.')
   }
-  return forget(cluster)
+  return ok(await forget(cluster))
 }
 
 /** A folder that cannot be removed costs space only: its node is no longer started. */
-async function forget(cluster: Cluster): Promise<Result<Recovered, never>> {
+async function forget(cluster: Cluster): Promise<Recovered> {
   const { lost } = cluster
   for (const nodeId of lost) await cluster.removeNode(nodeId)
-  return ok({ nodeId: leadershipOrder(cluster.moment().observations)[0] ?? '', lost })
+  return { nodeId: leadershipOrder(cluster.moment().observations)[0] ?? '', lost }
 }
 
 /** Restarts a node that is to go on with those that stay. `lastIndex` is of its log, as it was seen. */
@@ -72,7 +89,7 @@ async function goOnWith(cluster: Cluster, nodeId: string, lastIndex: number, sta
   const members = cluster.members.filter((each) => staying.includes(each.nodeId))
   // Tells them the new lineage before any index is used again.
   for (const each of staying) cluster.node(each)?.applyAddresses()
-  const forced = await node.restartForced({ members, lastIndex })
+  const forced = await node.restartForced({ forced: { members, lastIndex } })
   // It runs on as it was: nothing was changed.
   if (!forced.ok) await node.start()
   return forced

@@ -5,9 +5,12 @@
 import { fail, ok } from '../../../core/base'
 import { KEY_FILE } from '../../../runtime/trust'
 import type { Cluster } from './cluster'
+import type { ClusterFile } from './cluster-file'
 import { CREDENTIALS_FILE, makeMemberCredentials, SIGNING_KEY_FILE } from './credentials'
 import type { Changed } from './joining'
 import { SANDBOX_LIMITS } from './limits'
+
+type FileNode = ClusterFile['nodes'][number]
 
 /** Answers once it runs; what it says of itself tells the rest. */
 export async function refillInPlace(cluster: Cluster, nodeId: string): Promise<Changed> {
@@ -21,7 +24,9 @@ export async function refillInPlace(cluster: Cluster, nodeId: string): Promise<C
     if (!found.ok) return found
     if (found.value === 'missing') return fail('wrong-state', `The keys of ${nodeId} are gone with its folder, and the others know it by them.`, 'Put them back, or create another cluster.')
   }
-  cluster.beginRefill(nodeId)
+  // Its log is gone: it may start with none, and gets it from the others.
+  const refilled = ({ lived: _, ...node }: FileNode): FileNode => ({ ...node, refills: true })
+  cluster.remember({ ...cluster.file, nodes: cluster.file.nodes.map((each) => (each.nodeId === nodeId ? refilled(each) : each)) })
   // First: with an empty log and without this it would pass for a new member, which has signed nothing.
   const written = await cluster.options.write()
   if (!written.ok) return written

@@ -2,6 +2,19 @@
 import { isUnknown, type NodeObservation } from '../../../core/observation'
 import type { ClusterDerivation } from '../../../core/observe'
 
+/** What the groups of a member make of its restart, at one moment. */
+export interface Restart {
+  /** It waits for the others, so that leadership moves once. */
+  readonly comesLast: boolean
+  readonly leads: boolean
+  /** Every group keeps its quorum without it. */
+  readonly isSpared: boolean
+  /** So that writes need not wait for an election. Whatever comes of it, the member can be restarted. */
+  readonly handOn: () => Promise<void>
+  /** It has applied what was committed when this was first asked. */
+  readonly isBack: () => boolean
+}
+
 /** Whom the members agree to follow; null where they do not, or where it is not known. */
 export function leaderOf({ leader }: Pick<ClusterDerivation, 'leader'>): string | null {
   return 'value' in leader ? leader.value : null

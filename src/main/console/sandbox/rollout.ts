@@ -6,6 +6,7 @@
 import * as v from 'valibot'
 import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
+import type { NodeObservation } from '../../../core/observation'
 import { derive, say, type ClusterDerivation } from '../../../core/observe'
 import type { ProtocolOptions } from '../../../core/protocols'
 import { protocolOptions, sandboxNodeId } from '../../../contract/fields'
@@ -17,7 +18,8 @@ import type { Cluster } from './cluster'
 import { SANDBOX_LIMITS } from './limits'
 import type { LifeCode } from './node'
 import { handToPreferred, preferredIn } from './preferred-leader'
-import { canSpare, committedAmong, hasCaughtUp, leaderLast, leaderOf, preferredLeader } from './rollout-rules'
+import { canSpare, committedAmong, hasCaughtUp, leaderLast, leaderOf, preferredLeader, type Restart } from './rollout-rules'
+import { restartInGroups } from './shards/leaders'
 
 /** `nodeIds`: the members to restart, in the order planned; none if the cluster is stopped. */
 export const rolloutSchema = v.object({ options: protocolOptions, nodeIds: v.array(sandboxNodeId) })
@@ -72,28 +74,25 @@ const stopped = () => fail('wrong-state', 'The cluster was stopped meanwhile.', 
 function restarting(cluster: Cluster, nodeId: string, due: () => readonly string[]): Step['run'] {
   /** An election may bring leadership back to the same member: it hands it on once. */
   let hasHandedOn = false
-  let target: bigint | null = null
+  const restartAt = cluster.file.shards === undefined ? restartInOneGroup(cluster, nodeId) : restartInGroups(cluster, nodeId)
   return async (at, forMs) => {
     const moment = await cluster.observeAnew()
     const derivation = derive(moment, moment.atMs)
-    const [node, outdated] = [cluster.node(nodeId), due()]
+    const [node, outdated, restart] = [cluster.node(nodeId), due(), restartAt(moment.observations, derivation)]
     if (cluster.phase !== 'running') return stopped()
     if (!outdated.includes(nodeId)) {
       if (at !== 'catching-up') return ok(node?.state === 'running' ? 'catching-up' : 'later')
-      target ??= committedAmong(moment.observations)
-      return caughtUp(cluster, nodeId, forMs, derivation, target, outdated.length === 0)
+      return caughtUp(cluster, nodeId, forMs, derivation, restart.isBack(), outdated.length === 0)
     }
-    const leads = leaderOf(derivation) === nodeId
-    // Whoever leads comes last, so that leadership moves once.
-    if (leads && outdated.length > 1) return ok('waiting')
-    if (node?.state !== 'running' || !canSpare(derivation, nodeId)) {
+    if (restart.comesLast && outdated.length > 1) return ok('waiting')
+    if (node?.state !== 'running' || !restart.isSpared) {
       if (forMs >= SANDBOX_LIMITS.rolloutSpareTimeoutMs) return unspared(nodeId, node?.state ?? null, derivation)
       return ok(node?.state === 'running' ? 'awaiting-quorum' : 'awaiting-member')
     }
-    if (leads && !hasHandedOn) {
+    if (restart.leads && !hasHandedOn) {
       if (at !== 'handing-over') return ok('handing-over')
       hasHandedOn = true
-      await handOn(cluster, nodeId, derivation)
+      await restart.handOn()
     }
     if (at !== 'restarting') return ok('restarting')
     const restarted = await cluster.restartRunning(node)
@@ -103,15 +102,22 @@ function restarting(cluster: Cluster, nodeId: string, due: () => readonly string
   }
 }
 
-/** So that writes need not wait for an election. Whatever comes of it, the member can be restarted. */
+function restartInOneGroup(cluster: Cluster, nodeId: string): (observations: readonly NodeObservation[], derivation: ClusterDerivation) => Restart {
+  let target: bigint | null = null
+  return (observations, derivation) => ({
+    comesLast: leaderOf(derivation) === nodeId, leads: leaderOf(derivation) === nodeId, isSpared: canSpare(derivation, nodeId), handOn: () => handOn(cluster, nodeId, derivation),
+    isBack: () => hasCaughtUp(cluster.observation(nodeId), leaderOf(derivation), target ??= committedAmong(observations)),
+  })
+}
+
 async function handOn(cluster: Cluster, nodeId: string, derivation: ClusterDerivation): Promise<void> {
   const to = preferredLeader(derivation, preferredIn(cluster).filter((each) => each !== nodeId))
   const handed = await cluster.control({ kind: 'transfer-leadership', to })
   if (to !== null && !handed.ok && handed.error.code === 'group-refused') await cluster.control({ kind: 'transfer-leadership', to: null })
 }
 
-async function caughtUp(cluster: Cluster, nodeId: string, forMs: number, derivation: ClusterDerivation, target: bigint | null, isLast: boolean): Promise<Result<MemberStep>> {
-  if (hasCaughtUp(cluster.observation(nodeId), leaderOf(derivation), target)) {
+async function caughtUp(cluster: Cluster, nodeId: string, forMs: number, derivation: ClusterDerivation, isBack: boolean, isLast: boolean): Promise<Result<MemberStep>> {
+  if (isBack) {
     // Once all members are as they are to be. The change is done even if the preferred one cannot lead.
     if (isLast) await handToPreferred(cluster)
     return ok('done')

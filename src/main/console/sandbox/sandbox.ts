@@ -27,6 +27,7 @@ import type { SandboxOptions } from './owner'
 import { recoverCluster, type RecoverCode, type Recovered } from './recovery'
 import { restartTerms, type RestartTermsCode } from './restart-terms'
 import { beginRollout, beginUpgrade } from './rollout'
+import { showRunningPlan } from './shards/change'
 
 export class Sandbox {
   private readonly options: SandboxOptions
@@ -243,18 +244,18 @@ export class Sandbox {
     return changed
   }
 
-  async transferLeadership(clusterId: string, to: string | null): Promise<Result<null, Missing | TransferCode>> {
+  async transferLeadership(clusterId: string, to: string | null, group?: number): Promise<Result<null, Missing | TransferCode>> {
     const entry = this.entries.get(clusterId)
     if (!entry) return this.missing(clusterId)
     const { refusal, operation } = entry.cluster.operations
-    return refusal !== null && operation?.kind === 'options' ? { ok: false, error: refusal } : transferLeadership(entry.cluster, to)
+    return refusal !== null && operation?.kind === 'options' ? { ok: false, error: refusal } : transferLeadership(entry.cluster, to, group)
   }
 
   /** Goes on without the majority, which is given up. */
   async recover(clusterId: string): Promise<Result<Recovered, Missing | RecoverCode>> {
     const entry = this.entries.get(clusterId)
     if (!entry) return this.missing(clusterId)
-    const recovered = await entry.cluster.operations.start({ kind: 'recover', begin: () => recoverCluster(entry.cluster) })
+    const recovered = await recoverCluster(entry.cluster)
     await entry.writing
     return recovered
   }
@@ -286,6 +287,7 @@ export class Sandbox {
   async cancel(clusterId: string, kind: Operation['kind']): Promise<Result<null, Missing | 'wrong-state'>> {
     const cluster = this.entries.get(clusterId)?.cluster
     if (!cluster) return this.missing(clusterId)
+    await showRunningPlan(cluster)
     return (await cluster.operations.cancel(kind)) ? ok(null) : fail('wrong-state', 'Nothing of this kind is under way.', 'Look at how it ended.')
   }
 
@@ -300,6 +302,7 @@ export class Sandbox {
   ask(): void {
     for (const [clusterId, entry] of this.closed ? [] : this.entries) {
       entry.cluster.ask()
+      void showRunningPlan(entry.cluster)
       if (entry.isGone || performance.now() - entry.lookedAtMs < SANDBOX_LIMITS.copyLookEveryMs) continue
       entry.lookedAtMs = performance.now()
       if (entry.cluster.operations.refusal === null) void this.follow(entry).then<unknown>((isNew) => (entry.isGone ? this.leaveHosts(entry.cluster.file) : isNew && this.running.has(clusterId) ? this.takeUpAgain(clusterId) : null))
@@ -335,10 +338,10 @@ export class Sandbox {
 
   private adopt(file: ClusterFile, isNew = false): void {
     const { clusterId } = file
-    const { directory, hostOf, log, nowMs, onObservation, onState } = this.options
+    const { directory, hostOf, zoneOf, log, nowMs, onObservation, onState } = this.options
     const home = homeOf(directory, clusterId)
     const cluster: Cluster = new Cluster({
-      file, home, hostOf, log, nowMs, onObservation,
+      file, home, hostOf, zoneOf, log, nowMs, onObservation,
       onState: () => onState(cluster.state()),
       onNodes: () => this.nodesChanged(clusterId),
       write: () => this.write(entry, () => true),

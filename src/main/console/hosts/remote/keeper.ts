@@ -132,7 +132,7 @@ export class Keeper {
     const started = await starting
     if (!started.ok) return started
     const { agent, program: running, startedWith, ready } = started.value
-    return ok({ pid: agent.pid, program: running, startedWith, ready })
+    return ok({ pid: agent.pid, program: running, startedWith, ready, knowsShards: true })
   }
 
   private async launch(name: string, program: string): Promise<Result<Running, HostCode>> {

@@ -42,7 +42,11 @@ const newsSchema: v.GenericSchema<unknown, KeeperNews> = v.variant('kind', [
   v.object({ kind: v.literal('said'), name: text, pid: count, message: v.unknown() }),
   v.object({ kind: v.literal('ended'), ...ended }),
 ])
-const startedSchema = v.object({ pid: count, program: v.exactOptional(text), startedWith: v.unknown(), ready: v.unknown() })
+const KEEPER_TOO_OLD: FromAgent = {
+  kind: 'failed', code: 'bad-start', message: 'An older Quorate keeps the members on this host, and it knows no shards.',
+  hint: 'Stop the clusters on this host and close their consoles. After a minute its keeper has ended: start them again.',
+}
+const startedSchema = v.object({ pid: count, program: v.exactOptional(text), startedWith: v.unknown(), ready: v.unknown(), knowsShards: v.exactOptional(v.boolean()) })
 
 export class RemoteHost implements Host {
   readonly via = 'ssh'
@@ -153,11 +157,15 @@ export class RemoteHost implements Host {
     const wanted = await this.options.program()
     const started = await this.call('agent.start', { name, program: wanted, onlyLooks }, startedSchema)
     if (!started.ok) return { ok: false, error: { ...started.error, code: isOutOfReach(started.error.code) ? started.error.code : 'start-failed' } }
-    const { pid, program = wanted, startedWith, ready } = started.value
+    const { pid, program = wanted, startedWith, ready, knowsShards = false } = started.value
     const before = parseToAgent(startedWith)
-    const agent = new RemoteAgent({
+    const agent: RemoteAgent = new RemoteAgent({
       pid, isOutdated: program !== wanted, startedWith: typeof before !== 'string' && before.kind === 'start-node' ? before : null, ready: parseFromAgent(ready),
-      tell: (message) => this.tell(name, pid, message),
+      tell: (message) => {
+        const isRefused = !knowsShards && message.kind === 'start-node' && message.shards !== undefined
+        if (isRefused) agent.heard(KEEPER_TOO_OLD)
+        return this.tell(name, pid, isRefused ? { kind: 'stop' } : message)
+      },
       signal: async (signal) => {
         const sent = await this.call('agent.signal', { name, pid, signal }, v.null())
         return sent.ok || !isOutOfReach(sent.error.code) ? (sent as Awaited<ReturnType<Agent['signal']>>) : fail('wrong-state', sent.error.message, sent.error.hint)

@@ -1,0 +1,65 @@
+/** How far the members are with a change, and when the console stops waiting for them. */
+import { fail, ok, type Result } from '../../../../core/base'
+import type { Move, MoveFailure, PlacementObservation } from '../../../../core/observation'
+import { ENGLISH } from '../../../../core/observe'
+import { isUnfinished, slotsIn } from '../../../../core/shards'
+import type { ShardsProgress } from '../../../../contract/operations'
+import { SANDBOX_LIMITS } from '../limits'
+import { groupInWords, hasMembers, type Group } from './groups'
+
+const slotsOf = (moves: readonly Move[]): number => moves.flatMap(({ slots }) => slotsIn(slots)).length
+
+/** Returns a function that estimates the time left from the pace since its first call. */
+export function slotProgress(): (placement: PlacementObservation, nowMs: number) => Omit<ShardsProgress, 'groupsLeft'> {
+  let first: { readonly copied: number; readonly atMs: number } | undefined
+  return ({ table: { moves }, progress }, nowMs) => {
+    const shareOf = ({ id, state }: Move): number => {
+      const { copiedBytes = 0, totalBytes = 0 } = progress.find((each) => each.id === id) ?? {}
+      return state === 'done' || state === 'ending' ? 1 : state === 'moving' && totalBytes > 0 ? Math.min(1, copiedBytes / totalBytes) : 0
+    }
+    const [slots, copied] = [slotsOf(moves), moves.reduce((sum, move) => sum + shareOf(move) * slotsOf([move]), 0)]
+    first ??= { copied, atMs: nowMs }
+    const waitsFor = progress.find((each) => each.waitsFor !== null && moves.some((move) => move.id === each.id && isUnfinished(move)))?.waitsFor ?? null
+    const isGoing = waitsFor === null && copied > first.copied && copied < slots && moves.every(({ failure }) => failure === null)
+    const leftMs = isGoing ? Math.round(((nowMs - first.atMs) * (slots - copied)) / (copied - first.copied)) : null
+    return { slots, slotsMoved: slotsOf(moves.filter(({ state }) => state === 'done' || state === 'ending')), leftMs, waitsFor }
+  }
+}
+
+const ADVICE: Readonly<Record<Exclude<MoveFailure, 'cancelled'>, string>> = {
+  'no-space': 'Free space on the members of the target.', 'too-fast': 'Lower the rate of writes to these slots.', differs: 'Look at the disks of both groups.', 'group-lost': 'Look at the groups.',
+}
+
+/** How a plan has ended whose moves are all over. */
+export function endOf(moves: readonly Move[]): Result<'done' | 'cancelled', 'taken-back'> {
+  const [first] = moves.filter(({ state }) => state === 'taken-back')
+  if (first === undefined) return ok('done')
+  const { from, to, failure } = first
+  if (failure === null || failure === 'cancelled') return ok('cancelled')
+  const moved = `${slotsOf(moves.filter(({ state }) => state === 'done'))} of ${slotsOf(moves)} slots have moved.`
+  return fail('taken-back', `The move from group ${from} to group ${to} was taken back: ${ENGLISH[`shards.failure.${failure}`]}. ${moved}`, `${ADVICE[failure]} Then go on with --continue.`)
+}
+
+/** What the console waits for. `isStuck`: the members cannot end it as they are. */
+export interface Hindrance {
+  readonly text: string
+  readonly isStuck: boolean
+}
+
+/** Null if the group has the members that it is to have. */
+export function hindranceOf(group: Group, wanted: readonly string[], answering: readonly string[]): Hindrance | null {
+  if (hasMembers(group, wanted)) return null
+  const name = groupInWords(group.id)
+  if (group.leaderId === null) return { text: `${name} has no leader, so it cannot change its members.`, isStuck: true }
+  const silent = wanted.find((each) => !group.voters.includes(each) && !answering.includes(each))
+  return silent === undefined ? { text: `${name} has not copied its data to ${wanted.join(', ')}.`, isStuck: false } : { text: `${name} waits for ${silent}, which does not answer.`, isStuck: true }
+}
+
+/** Returns a function that is true once the same hindrance has lasted too long. */
+export function patience(): (hindrance: Hindrance) => boolean {
+  let same: { readonly text: string; readonly sinceMs: number } | undefined
+  return ({ text, isStuck }) => {
+    if (same?.text !== text) same = { text, sinceMs: performance.now() }
+    return performance.now() - same.sinceMs >= (isStuck ? SANDBOX_LIMITS.replaceChangeTimeoutMs : SANDBOX_LIMITS.replicaCopyTimeoutMs)
+  }
+}
