@@ -14,6 +14,8 @@ type OnApplied = (order: number, command: Uint8Array, reply: Uint8Array, hash: (
 
 interface CountedOptions {
   readonly sessionsMax: number
+  /** How many ended sessions and single operations are remembered; absent: very few. */
+  readonly endedMax?: number
   /** Null: it cannot take commands back. */
   readonly onUndone: (() => void) | null
 }
@@ -38,7 +40,7 @@ export class CountedMachine implements StateMachine {
 
   constructor(options: CountedOptions, onApplied: OnApplied, onRestored: (order: number) => void, onSnapshot: () => void) {
     this.#onSnapshot = onSnapshot
-    this.#machine = new ReplicatedMachine({ sessionsMax: options.sessionsMax, endedMax: ENDED_MAX })
+    this.#machine = new ReplicatedMachine({ sessionsMax: options.sessionsMax, endedMax: options.endedMax ?? ENDED_MAX })
     const { onUndone } = options
     const revocable = onUndone === null ? null : new Revocable(this.#machine)
     this.#inner = revocable ?? this.#machine

@@ -27,7 +27,10 @@ export class States {
   newApplication(node: SimulatedNode): CountedMachine {
     const { plan, trace } = this.#cluster
     const application: CountedMachine = new CountedMachine(
-      { sessionsMax: plan.workload.sessionsMax, onUndone: plan.options.tentative === true ? () => { trace.did('tentative-undone') } : null },
+      {
+        sessionsMax: plan.workload.sessionsMax, ...(plan.script && { endedMax: plan.workload.sessionsMax }),
+        onUndone: plan.options.tentative === true ? () => { trace.did('tentative-undone') } : null,
+      },
       (order, command, reply, hash) => { this.applied(node, order, command, reply, hash) },
       (order) => { this.restored(node, application, order) },
       () => { this.snapshotTaken(node) },

@@ -1,11 +1,28 @@
 /** All scenarios. A new one is a file in `scenarios/`, a line here, and a link in docs/THEORY.md. */
 import type { Scenario } from './scenario'
+import asynchronous from './scenarios/asynchronous'
+import byzantineFaults from './scenarios/byzantine-faults'
 import cap from './scenarios/cap'
+import causalConsistency from './scenarios/causal-consistency'
+import chainReplication from './scenarios/chain-replication'
+import crashFaults from './scenarios/crash-faults'
+import eventualConsistency from './scenarios/eventual-consistency'
+import multiPrimary from './scenarios/multi-primary'
+import networkFaults from './scenarios/network-faults'
+import paxos from './scenarios/paxos'
+import pbft from './scenarios/pbft'
+import primaryBackup from './scenarios/primary-backup'
+import quorumReplication from './scenarios/quorum-replication'
+import raft from './scenarios/raft'
 import readYourWrites from './scenarios/read-your-writes'
+import stateMachineReplication from './scenarios/state-machine-replication'
+import strongConsistency from './scenarios/strong-consistency'
+import synchronous from './scenarios/synchronous'
 
 /** In the order of the seed. */
 export const SCENARIOS: readonly Scenario[] = [
-  cap, readYourWrites,
+  cap, synchronous, asynchronous, crashFaults, byzantineFaults, networkFaults, paxos, raft, stateMachineReplication,
+  strongConsistency, eventualConsistency, causalConsistency, readYourWrites, pbft, primaryBackup, multiPrimary, chainReplication, quorumReplication,
 ].sort((one, other) => one.number - other.number)
 
 export const scenarioOf = (id: string): Scenario | null => SCENARIOS.find((scenario) => scenario.id === id) ?? null

@@ -100,11 +100,11 @@ export class Inquiry {
     const { en, zh } = isNeverAll(this.scenario) ? labelsOf(trial) : clausesOf(trial)
     if (trial.outcome === 'undecided') return { en: `The run decides nothing: ${en}.`, zh: `这次运行无法判定：${zh}。` }
     if (trial.outcome === 'kept') return runs === 1 ? { en: `It holds: ${en}.`, zh: `成立：${zh}。` } : { en: `It holds in all ${runs} runs; in the last, ${en}.`, zh: `${runs} 次运行全部成立；最后一次：${zh}。` }
-    const after = runs === 1 ? { en: '', zh: '' } : { en: ` (it took ${runs} runs, up to seed ${trial.seed})`, zh: `（共运行 ${runs} 次，直到种子 ${trial.seed}）` }
+    const after = runs === 1 ? { en: '', zh: '' } : { en: `; it took ${runs} runs, up to seed ${trial.seed}`, zh: `；共运行 ${runs} 次，直到种子 ${trial.seed}` }
     const { assumptions, breaks } = this.scenario
-    const changed = assumptions.filter(({ id, value }) => this.settings[id] !== value)
-    const taken = changed.find(({ id }) => 'without' in breaks && id === breaks.without)
-    if (taken) return { en: `It breaks without the assumption “${taken.label.en}”: ${en}${after.en}.`, zh: `去掉假设“${taken.label.zh}”后不再成立：${zh}${after.zh}。` }
+    const isTaken = 'without' in breaks && Object.entries(breaks.settings).every(([id, value]) => this.settings[id] === value)
+    const taken = isTaken && (breaks.called ?? assumptions.find(({ id }) => id === breaks.without)?.label)
+    if (taken) return { en: `It breaks without the assumption “${taken.en}”: ${en}${after.en}.`, zh: `去掉假设“${taken.zh}”后不再成立：${zh}${after.zh}。` }
     return { en: `It breaks: ${en}${after.en}.`, zh: `不成立：${zh}${after.zh}。` }
   }
 }

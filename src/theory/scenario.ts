@@ -75,6 +75,8 @@ export interface Breaks {
   readonly says: Text
   /** The id of the assumption that is taken away. */
   readonly without: string
+  /** What the verdict calls it, if the label of its slider is no statement. */
+  readonly called?: Text
   readonly settings: Settings
   /** If a run does not show the break, the following seeds are tried: at most so many runs in all. */
   readonly runsMax: number

@@ -1,6 +1,7 @@
 /** Both halves of every scenario that needs no real process. `THEORY_SEEDS=100` runs each with so many other seeds. */
 import { describe, expect, it } from 'vitest'
-import { Inquiry, SCENARIOS } from '../../src/theory'
+import { Simulation } from '../../src/sim'
+import { Inquiry, plansOf, SCENARIOS, settingsOf } from '../../src/theory'
 
 const OTHER_SEEDS = Number(process.env['THEORY_SEEDS'] ?? 0)
 /** Far apart, so that no search meets the runs of another one. */
@@ -17,8 +18,26 @@ describe.each(SCENARIOS.map((scenario) => [scenario.id, scenario] as const))('%s
       expect(`${sentence.en} ${sentence.zh}`).not.toMatch(/undefined|NaN|\[object/)
       const { breaks, assumptions } = scenario
       if (half === 'holds' || !('without' in breaks)) continue
-      expect(sentence.en).toContain(assumptions.find(({ id }) => id === breaks.without)?.label.en)
+      expect(sentence.en).toContain((breaks.called ?? assumptions.find(({ id }) => id === breaks.without)?.label)?.en)
       expect(reason).not.toBeNull()
+    }
+  })
+
+  // A scenario watches only the invariants that it speaks of.
+  it.runIf(scenario.runs.kind === 'simulation')('violates no other invariant of the simulator while it holds', () => {
+    for (const { plan } of seeds.flatMap((seed) => plansOf(scenario, settingsOf(scenario, 'holds'), seed))) {
+      const { clients = [], patienceMs = 0 } = plan.script ?? {}
+      expect(new Simulation({ ...plan, script: { clients, patienceMs } }).run().violation, `seed ${plan.seed}`).toBeNull()
+    }
+  })
+
+  it.runIf(scenario.runs.kind === 'simulation')('gives a verdict at the ends of every assumption', () => {
+    for (const assumption of scenario.assumptions) {
+      const ends = assumption.kind === 'slider' ? [assumption.min, assumption.max] : assumption.kind === 'choice' ? assumption.options.map(({ value }) => value) : [true, false]
+      for (const value of ends.filter((each) => each !== assumption.value)) {
+        const { outcome, sentence } = new Inquiry(scenario, { half: 'holds', settings: { [assumption.id]: value } }).step()
+        expect(outcome, `${assumption.id} = ${String(value)}: ${sentence.en}`).not.toBe('undecided')
+      }
     }
   })
 })

@@ -27,8 +27,10 @@ function contradiction(observed: Observed, evidence: readonly Operation[], culpr
   return broken(`${read.en} after ${earlier.en}`, `${earlier.zh} 之后，${read.zh}`, history(evidence, culprit))
 }
 
-export function linearizable(observed: Observed): Judged {
+/** `mayBeSilent`: a store that answers nothing counts as consistent, as it does in CAP. */
+export function linearizable(observed: Observed, mayBeSilent: boolean): Judged {
   const { operations } = observed
+  if (!mayBeSilent && done(observed, 'read').length === 0) return NO_READS
   const { verdict, failure } = checkLinearizable({ operations }, 'register', { budget: BUDGET_STEPS, explainBudget: BUDGET_STEPS })
   if (failure?.culprit) return contradiction(observed, failure.smallest, failure.culprit)
   if (failure) return broken('no order of the operations explains the answers', '任何操作顺序都无法解释这些答复', history(failure.smallest))
@@ -55,7 +57,7 @@ export function converged(observed: Observed): Judged {
   const { verdict, evidence } = checkConsistency(observed, 'kv', 'eventual-convergence')
   const [one, other] = evidence.map((each) => told(observed, each))
   if (one && other) return broken(`long after the last write, ${one.en} and ${other.en}`, `最后一次写入过去很久，${one.zh}，而 ${other.zh}`, history(evidence, evidence.at(-1)))
-  if (verdict !== 'ok') return undecided('too few members were read after the last write', '最后一次写入之后被读取的节点太少')
+  if (verdict !== 'ok' || done(observed, 'write').length === 0) return undecided('too few members were read after the last write', '最后一次写入之后被读取的节点太少')
   return kept('after the last write has spread, all readers get the same value', '最后一次写入传开之后，所有读者都读到同一个值')
 }
 

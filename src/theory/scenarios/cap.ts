@@ -68,7 +68,7 @@ export default {
     { kind: 'switch', id: 'majority', value: false, label: { en: 'Ann’s side has the majority', zh: 'Ann 一侧拥有多数派' }, hint: { en: 'Then Ben is the one who waits.', zh: '这时等待的是 Ben。' } },
   ],
   runs: {
-    kind: 'simulation', claim: 'never-all', checks: [{ name: 'linearizable' }, { name: 'available' }, { name: 'partitioned' }],
+    kind: 'simulation', claim: 'never-all', checks: [{ name: 'linearizable', mayBeSilent: true }, { name: 'available' }, { name: 'partitioned' }],
     sides: [{ title: RAFT, story: { ...STORY, protocol: 'raft' } }, { title: GOSSIP, story: { ...STORY, protocol: 'multi-primary' } }],
   },
   holds: { says: { en: 'During the cut, each store gives up either consistency or availability.', zh: '分区期间，每个存储都要放弃一致性或可用性之一。' } },

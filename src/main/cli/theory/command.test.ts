@@ -1,0 +1,33 @@
+import { describe, expect, it } from 'vitest'
+import { SCENARIOS } from '../../../theory'
+import type { Outcome } from '../outcome'
+import { theoryCommand } from './command'
+
+async function run(args: string, stop = new AbortController().signal): Promise<Outcome> {
+  let outcome: Outcome = { exitCode: -1 }
+  await theoryCommand({ stop: () => stop }, (ended) => { outcome = ended }).parseAsync(args.split(' '), { from: 'user' })
+  return outcome
+}
+const jsonOf = ({ stdout = '' }: Outcome): unknown => JSON.parse(stdout)
+
+describe('quorate theory', () => {
+  it('lists the scenarios', async () => {
+    expect(jsonOf(await run('list --json'))).toEqual({ version: 1, scenarios: SCENARIOS.map(({ id, title, chapter }) => ({ id, title: title.en, chapter })) })
+    expect((await run('list')).stdout).toMatch(/^Consistency\n +11 +strong-consistency +Strong/m)
+  })
+
+  it('runs either half', async () => {
+    const holds = await run('run read-your-writes --seed 9 --json')
+    expect([holds.exitCode, jsonOf(holds)]).toEqual([0, { version: 1, id: 'read-your-writes', half: 'holds', seed: 9, runs: 1, asExpected: true, sentence: expect.stringMatching(/^It holds/) as string }])
+    expect(await run('run read-your-writes --breaks')).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/✓ It breaks without[^]*✗ read null/) as string })
+  })
+
+  it('does not call a search that was stopped a success', async () => {
+    const stopped = await run('run cap --breaks --json', AbortSignal.abort())
+    expect([stopped.exitCode, jsonOf(stopped)]).toMatchObject([1, { runs: 1, asExpected: false }])
+  })
+
+  it.each([['run causal', 'Try causal-consistency'], ['run 2', 'Try cap'], ['run zebra', 'quorate theory list'], ['run cap --seed 4294967296', 'is no seed']])('refuses %s', async (args, hint) => {
+    expect(await run(args)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(hint) as string })
+  })
+})

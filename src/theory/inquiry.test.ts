@@ -1,0 +1,53 @@
+import { describe, expect, it } from 'vitest'
+import { Inquiry, judgePlans, SEED_MAX, type Outcome, type Scenario, type Trial } from '.'
+import { Simulation } from '../sim'
+import cap from './scenarios/cap'
+import quorum from './scenarios/quorum-replication'
+import readYourWrites from './scenarios/read-your-writes'
+
+const TEXT = { en: 'so it went', zh: '如此' }
+const trial = (seed: number | null, outcome: Outcome): Trial =>
+  ({ seed: seed ?? -1, outcome, sides: [{ title: TEXT }], findings: [{ check: 'some', side: 0, outcome, label: TEXT, clause: TEXT, reason: null }] })
+const limited = (scenario: Scenario, runsMax: number): Scenario => ({ ...scenario, breaks: { ...scenario.breaks, runsMax } })
+
+describe('an inquiry', () => {
+  it('goes on from the seed until a run breaks, and says how many it took', () => {
+    const inquiry = new Inquiry(readYourWrites, { half: 'breaks', seed: SEED_MAX })
+    expect(inquiry.add(trial(inquiry.nextSeed, 'kept'))).toMatchObject({ isDone: false, asExpected: false })
+    expect(inquiry.add(trial(inquiry.nextSeed, 'broken'))).toMatchObject({
+      isDone: true, asExpected: true, runs: 2, sentence: { en: 'It breaks without the assumption “Ann sends the token of her session”: so it went; it took 2 runs, up to seed 0.' },
+    })
+  })
+
+  it.each([['holds', 'broken'], ['holds', 'undecided'], ['breaks', 'kept'], ['breaks', 'undecided']] as const)('is not as expected if %s ends %s', (half, outcome) => {
+    expect(new Inquiry(limited(readYourWrites, 1), { half }).add(trial(1, outcome))).toMatchObject({ isDone: true, asExpected: false })
+  })
+
+  it.each(['broken', 'undecided'] as const)('does not say that a search found nothing if one run was %s', (outcome) => {
+    const inquiry = new Inquiry(limited(cap, 2), { half: 'breaks' })
+    inquiry.add(trial(1, 'kept'))
+    const { asExpected, sentence } = inquiry.add(trial(2, outcome))
+    expect([asExpected, sentence.en.includes('no counterexample')]).toEqual([false, false])
+  })
+
+  it('turns when the reader changes an assumption', () => {
+    const labels = (scenario: Scenario, settings: Record<string, boolean>): string[] => new Inquiry(scenario, { half: 'holds', settings }).finish().trial.findings.map(({ label }) => label.en)
+    expect(labels(quorum, { writeBack: false })).toEqual(['finished writes seen', 'not consistent'])
+    expect(labels(cap, {}).filter((label) => label.startsWith('not'))).toEqual(['not available', 'not consistent'])
+    expect(new Set(labels(cap, { cut: false }))).toEqual(new Set(['consistent', 'available', 'not cut between its clients']))
+  })
+
+  it('would refute CAP if one side kept every check', () => {
+    const withoutP: Scenario = { ...cap, runs: { ...cap.runs, checks: [{ name: 'linearizable' }, { name: 'available' }] } }
+    expect(new Inquiry(withoutP, { half: 'holds', settings: { cut: false } }).finish().outcome).toBe('breaks')
+  })
+
+  it('gives a plan that runs again and can be forked', () => {
+    const inquiry = new Inquiry(readYourWrites, { half: 'breaks' })
+    const { plan } = inquiry.finish().trial.sides[0] ?? {}
+    if (!plan) throw new Error('a simulated run has a plan')
+    expect(judgePlans(readYourWrites, inquiry.settings, [{ title: TEXT, plan }]).outcome).toBe('broken')
+    const fork = new Simulation(plan).inject({ kind: 'power-loss', atMs: 0, untilMs: 9_000 })
+    expect(judgePlans(readYourWrites, inquiry.settings, [{ title: TEXT, plan: fork }]).outcome).toBe('undecided')
+  })
+})

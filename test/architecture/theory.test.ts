@@ -1,0 +1,25 @@
+/** docs/THEORY.md is the way from the statements to the source: it must lead somewhere, and agree with the scenarios. */
+import { existsSync, readFileSync } from 'node:fs'
+import path from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { SCENARIOS } from '../../src/theory'
+
+const DOCS = path.join(import.meta.dirname, '../../docs')
+const text = readFileSync(path.join(DOCS, 'THEORY.md'), 'utf8')
+const rows = text.split('\n').filter((line) => /^\| \d+ \|/.test(line)).map((line) => line.split('|').slice(1, -1).map((cell) => cell.trim()))
+
+describe('docs/THEORY.md', () => {
+  it('has the 37 statements in order', () => {
+    expect(rows.map(([number]) => Number(number))).toEqual(Array.from({ length: 37 }, (_, i) => i + 1))
+  })
+
+  it('links only to what exists', () => {
+    const targets = Array.from(text.matchAll(/\]\(([^)#]+)/g), ([, target = '']) => target)
+    expect(targets.filter((target) => !existsSync(path.join(DOCS, target)))).toEqual([])
+  })
+
+  it('links each scenario in the row of its number, and says "not yet" in the others', () => {
+    const linked = (number: number): string => SCENARIOS.filter((each) => each.number === number).map(({ id }) => `[${id}](../src/theory/scenarios/${id}.ts)`).join(', ')
+    expect(rows.map((row) => row.at(-1))).toEqual(rows.map(([number]) => linked(Number(number)) || '*not yet*'))
+  })
+})
