@@ -56,6 +56,7 @@ describe('requests', () => {
     group.operate('n2', merge)
     expect(group.get('n3', 'k')).toBe('unseen | both')
     expect(group.operate('n2', { kind: 'dequeue', key: 'q' })).toBe('needs-agreement')
+    expect(group.operate('n2', { kind: 'transact', transaction: { expect: [], read: ['k'], write: [] } })).toBe('needs-agreement')
   })
 
   test('a scan at a member that missed everything pages past deleted keys and skips none', () => {

@@ -5,7 +5,7 @@ import { checked, fields, NUMBER, orNull, TEXT } from '../transactions/form'
 import type { LedgerLimits } from '../transactions/limits'
 import { Mark, Records } from '../transactions/records'
 import { FAILURE, SAGA, SUMMARY, type LedgerReply, type SagaSummary, type StepFailure } from '../transactions/requests'
-import { slotOfStep, type Saga } from './saga'
+import { SAGA_STEPS_MAX, slotOfStep, type Saga } from './saga'
 
 export interface Running extends Pick<SagaSummary, 'done' | 'failure'> {
   readonly serial: number
@@ -23,8 +23,11 @@ export function nextOf({ saga: { steps }, done, failure }: Running): Transaction
 export const toldKeys = (keys: readonly string[]): string[] =>
   keys.slice(0, TRANSACTIONS_TOLD.keysMax).map((key) => key.slice(0, TRANSACTIONS_TOLD.keyCharactersMax).replace(/[\ud800-\udbff]$/, ''))
 
-export const summaryOf = (id: string, { saga, done, failure }: Running): SagaSummary =>
-  ({ id, done, failure, steps: saga.steps.map((step) => ({ slot: slotOfStep(step.do), keys: toldKeys(step.do.write.map(({ key }) => key)) })) })
+/** The more steps a saga has, the fewer keys it names of each, so that observations stay small. */
+export function summaryOf(id: string, { saga: { steps }, done, failure }: Running): SagaSummary {
+  const keysMax = Math.floor(SAGA_STEPS_MAX / steps.length)
+  return { id, done, failure, steps: steps.map((step) => ({ slot: slotOfStep(step.do), keys: toldKeys(step.do.write.slice(0, keysMax).map(({ key }) => key)) })) }
+}
 
 const RUNNING = fields<Running>({ serial: NUMBER, saga: SAGA, done: NUMBER, failure: FAILURE, attempt: orNull(fields({ id: TEXT, group: NUMBER })) })
 

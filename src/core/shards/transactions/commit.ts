@@ -131,7 +131,7 @@ class Commit {
     return busy(group)
   }
 
-  /** Once every group has pre-committed, none can abort any more, whatever becomes of the coordinator. */
+  /** Once every group has pre-committed, each commits even if the coordinator is gone. */
   *#inThreePhases(committed: Extract<TransactionOutcome, { kind: 'committed' }> & { readonly id: string }, coordinator: number): Attempt {
     const { id, groups } = committed
     const stages = (yield* all(groups.map((group) => send(group, { kind: 'pre-commit', id }, this.#leftMs(this.#times.askMs))))).map(stageIn)

@@ -11,12 +11,14 @@ const ENDING_MAX = 64
 
 /** Runs until the ledger has no work. Nobody is asked anything after that. */
 export function* finishWork(leader: LedgerLeader): Procedure<undefined> {
-  const finisher = new Finisher(leader, yield* currentReach())
+  const reach = yield* currentReach()
+  const finisher = new Finisher(leader, reach)
   leader.watch.waits.clear()
   while (leader.ledger().hasWork) {
     finisher.round()
     yield* pause(leader.watch.times.roundMs)
   }
+  leader.watch.note(leader.ledger(), reach.nowMs())
   return undefined
 }
 

@@ -1,6 +1,6 @@
 /** Reads a transaction from the JSON that a person wrote. Every error names the line and what was expected. */
 import { ByteWriter, fail, utf8Decode, utf8Encode, type Result } from '../../base'
-import { KEY_BYTES_MAX, keysOf, secondWriteIn, TRANSACTION_LIMITS, writeTransaction, type Transaction, type TransactionWrite } from '../../statemachine'
+import { KEY_BYTES_MAX, keyCountOf, secondWriteIn, TRANSACTION_LIMITS, writeTransaction, type Transaction, type TransactionWrite } from '../../statemachine'
 import { BadLine, quoted, readJson, type Json } from './json'
 
 /** A longer text is refused unread. An escape takes six characters for one byte. */
@@ -87,7 +87,7 @@ export function transactionOf(json: Json): Transaction {
   const transaction = { expect: expectationsOf(fields.get('expect')), read: itemsOf(fields.get('read'), 'keys').map(keyOf), write: writes.map(writeOf) }
   const second = writes[secondWriteIn(transaction.write)]
   if (second) throw new BadLine(second.line, `${quoted(writeOf(second).key)} is written twice; expected one write of each key.`, 'Merge the two writes into one.')
-  const keys = keysOf(transaction).length
+  const keys = keyCountOf(transaction)
   if (keys === 0) throw new BadLine(json.line, 'the transaction is empty; expected a key in "expect", "read" or "write".', EXAMPLE)
   if (keys > TRANSACTION_LIMITS.keysMax) throw new BadLine(json.line, `the transaction has ${keys} keys; expected at most 1,000.`, SPLIT)
   checkSize(json, 'transaction', writeTransaction(new ByteWriter(), transaction).at)

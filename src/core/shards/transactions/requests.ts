@@ -136,7 +136,7 @@ const REQUEST = kinds<LedgerRequest>({
   'unfinished': { from: TEXT },
 })
 
-/** A reply begins with the code of requests, so that no reply of the store passes for one. The order is the format. */
+/** The order is the format. `CODES.ledger` stands before it, so that no reply of the store passes for one. */
 const LEDGER_REPLY = kinds<LedgerReply>({
   'malformed': {},
   'done': {},
