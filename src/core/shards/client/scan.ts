@@ -1,0 +1,99 @@
+/**
+ * A scan over all groups. Each group answers at a moment of its own, and says which slots it owned then. Every slot is taken from exactly one answer, so
+ * a slot that moves meanwhile is neither lost nor doubled.
+ */
+import type { ShardTable } from '../../observation'
+import type { Pair, Query } from '../../statemachine'
+import { decodeOwnedScan, encodeOwnedScan } from '../shard-queries'
+import { all, ask, pause, type Procedure, type Reach } from '../procedure'
+import { slotOf, SLOTS, slotsIn } from '../slots'
+import { isUnfinished, ownerOf } from '../table'
+import type { Directory } from './directory'
+import { demandAt, standingOf, writtenElsewhere } from './positions'
+import { failed, isFinal, locked, NONSENSE, pauseMs, ROUTER_LIMITS, type Answered, type Failed, type Routed, type Wish } from './types'
+import { askOf, notHeld } from './writes'
+
+type Scan = Extract<Query, { kind: 'scan' }>
+
+/** What one group answered. */
+interface Part extends Pick<Answered, 'kind' | 'by' | 'standing'> {
+  readonly group: number
+  readonly slots: readonly number[]
+  readonly pairs: readonly Pair[]
+  /** The group has more keys after this one. Null if it has none. */
+  readonly until: string | null
+}
+
+function* askGroup(query: Scan, table: ShardTable, group: number, wish: Wish, isStrong: boolean, withinMs: number): Procedure<Part | Failed> {
+  const { demand, member, untilMs } = wish
+  const attempt = { group, withinMs, untilMs, ...(demand && { demand: demandAt(demand, group, isStrong) }), ...(member !== undefined && { member }) }
+  const answer = notHeld(table, group, wish) ?? (yield* ask(askOf(attempt, 'read', encodeOwnedScan(query)), withinMs))
+  if (answer.kind !== 'answered') return answer.kind === 'failed' ? answer : failed('no-leader', answer.message)
+  const page = decodeOwnedScan(answer.reply)
+  if (page?.reply.kind === 'locked') return locked(page.reply.transaction)
+  if (page?.reply.kind !== 'pairs') return NONSENSE
+  const { pairs, more } = page.reply
+  const doubted = writtenElsewhere(attempt.demand && { ...attempt.demand, after: demand?.after ?? null }, group)
+  const slots = slotsIn(page.slots).filter((slot) => !doubted.has(slot))
+  return { kind: 'answered', group, by: [answer.by], standing: answer.standing, slots, pairs, until: more ? pairs.at(-1)?.key ?? query.from : null }
+}
+
+/** Returns the pairs up to the first key after which some group has more, and that key. */
+function merged(parts: readonly Part[]): { readonly pairs: readonly Pair[]; readonly until: string | null } {
+  const [until = null] = parts.flatMap((part) => part.until ?? []).sort()
+  const pairs = parts.flatMap((part) => {
+    const slots = new Set(part.slots)
+    return part.pairs.filter(({ key }) => slots.has(slotOf(key)) && (until === null || key <= until))
+  })
+  return { pairs: pairs.sort((one, other) => (one.key < other.key ? -1 : 1)), until }
+}
+
+/** Returns the groups that may own the slots: the target of a move owns them before the table says so. */
+function candidates(table: ShardTable, slots: ReadonlySet<number>, isFirst: boolean): readonly number[] {
+  const moving = isFirst ? [] : table.moves.filter((move) => isUnfinished(move) && slotsIn(move.slots).some((slot) => slots.has(slot)))
+  return [...new Set([...[...slots].map((slot) => ownerOf(table, slot)), ...moving.map(({ to }) => to)])]
+}
+
+/** Asks until every slot is answered for, or the time is over. */
+function* gather(query: Scan, wish: Wish, directory: Directory, reach: Reach): Procedure<{ readonly parts: readonly Part[]; readonly failure: Failed | null; readonly silent: readonly number[] }> {
+  const missing = new Set(Array.from({ length: SLOTS }, (_, slot) => slot))
+  const parts: Part[] = []
+  for (let tries = 0; ; tries++) {
+    const table = yield* directory.current(wish.untilMs)
+    if ('kind' in table) return { parts, failure: table, silent: [] }
+    const groups = candidates(table, missing, tries === 0)
+    const leftMs = wish.untilMs - reach.nowMs()
+    const withinMs = Math.min(ROUTER_LIMITS.tryMs * 2 ** tries, tries === 0 ? leftMs : Math.max(leftMs, ROUTER_LIMITS.tryMs))
+    const isStrong = tries > 0 && wish.demand?.level === 'read-your-writes' && groups.some((group) => [...writtenElsewhere(wish.demand, group)].some((slot) => missing.has(slot)))
+    const answers = yield* all(groups.map((group) => askGroup(query, table, group, wish, isStrong, withinMs)))
+    for (const answer of answers) {
+      const slots = answer.kind === 'answered' ? answer.slots.filter((slot) => missing.delete(slot)) : []
+      if (answer.kind === 'answered' && slots.length > 0) parts.push({ ...answer, slots })
+    }
+    if (missing.size === 0) return { parts, failure: null, silent: [] }
+    const failures = answers.filter((answer) => answer.kind === 'failed')
+    const final = failures.find((each) => isFinal(each, wish) && each.code !== 'no-data')
+    if (final !== undefined) return { parts, failure: final, silent: [] }
+    if (reach.nowMs() >= wish.untilMs || (failures.length > 0 && failures.every((each) => isFinal(each, wish)))) {
+      const silent = groups.filter((_, at) => answers[at]?.kind === 'failed')
+      const [why = failed('no-leader', 'The slots are being handed over.')] = failures
+      const who = silent.length === 0 ? 'No group answered' : `${silent.length === 1 ? 'Group' : 'Groups'} ${silent.join(', ')} did not answer`
+      return failures.some(({ code }) => code === 'locked') ? { parts, failure: failures.find(({ code }) => code === 'locked') ?? why, silent: [] }
+        : { parts, failure: failed(why.code, `${who} for ${missing.size} of 1,024 slots. ${why.message}`), silent }
+    }
+    yield* pause(pauseMs(tries, ROUTER_LIMITS.pauseMsMax))
+    yield* directory.refresh()
+  }
+}
+
+export function* scanAll(query: Scan, wish: Wish, directory: Directory, reach: Reach): Procedure<Routed> {
+  for (let { from } = query; ;) {
+    const { parts, failure, silent } = yield* gather({ ...query, from }, wish, directory, reach)
+    const { pairs, until } = merged(parts)
+    const page = { kind: 'pairs', pairs: pairs.slice(0, query.limit), more: until !== null || pairs.length > query.limit } as const
+    if (failure !== null) return silent.length > 0 && parts.length > 0 ? { ...failure, partial: { page, silent } } : failure
+    if (pairs.length > 0 || until === null || query.limit === 0) return { kind: 'answered', reply: page, group: null, by: [...new Set(parts.flatMap(({ by }) => by))], standing: standingOf(parts) }
+    // A whole page was of slots that another answer covers.
+    from = `${until}\0`
+  }
+}
