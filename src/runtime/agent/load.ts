@@ -41,8 +41,8 @@ export class LoadGenerator {
   private readonly timers: NodeJS.Timeout[]
   private stopped = false
 
-  constructor({ members, protocol, settings }: LoadStart, credentials: Credentials, signCommand: SignCommand | null, onSample: (sample: LoadSample) => void) {
-    this.cluster = connectCluster({ credentials, members, protocol, ...(signCommand === null ? {} : { signCommand }) })
+  constructor({ members, protocol, isSharded, settings }: LoadStart, credentials: Credentials, signCommand: SignCommand | null, onSample: (sample: LoadSample) => void) {
+    this.cluster = connectCluster({ credentials, members, protocol, isSharded, ...(signCommand === null ? {} : { signCommand }) })
     this.settings = settings
     this.onSample = onSample
     this.value = randomFillSync(new Uint8Array(settings.valueBytes))

@@ -130,7 +130,7 @@ function startAsLoad(start: LoadStart | ProbeStart): void {
     return
   }
   if (start.kind === 'start-probe') {
-    const cluster = connectCluster({ credentials: credentials.value, members: start.members, protocol: start.protocol, ...(key && { signCommand: commandSigner(key.value) }) })
+    const cluster = connectCluster({ credentials: credentials.value, members: start.members, protocol: start.protocol, isSharded: start.isSharded, ...(key && { signCommand: commandSigner(key.value) }) })
     role = { kind: 'probe', prober: new Prober(cluster, start.plan, channel) }
     return
   }

@@ -19,6 +19,13 @@ export interface ClusterClientOptions {
   /** Of a client of this cluster. */
   readonly credentials: Credentials
   readonly nowMs?: () => number
+  /** Makes it the client of one group of a sharded cluster. The owner of the connections closes them, and calls `disconnected`. */
+  readonly shard?: {
+    readonly group: number
+    readonly connections: Connections
+    /** The members that are taken to have no replica of the group; null if that is not known. */
+    readonly strangers: () => Set<string> | null
+  }
 }
 
 interface Waiting {
@@ -57,6 +64,7 @@ export class ClusterClient implements OperationClient {
   readonly isLeaderless: boolean
   readonly nowMs: () => number
   private readonly connections: Connections
+  private readonly shard: ClusterClientOptions['shard']
   private readonly all = new Set<Waiting>()
   private held: Waiting[] = []
   /** Operations that are sent again after a short pause. */
@@ -72,14 +80,19 @@ export class ClusterClient implements OperationClient {
     assert(options.members.length > 0, 'a client knows at least one member')
     this.isLeaderless = isLeaderless
     this.nowMs = options.nowMs ?? (() => performance.now())
-    this.connections = new Connections({
-      members: options.members, credentials: options.credentials, protocol: '', nowMs: this.nowMs,
-      onEnd: (nodeId) => {
-        this.asked.delete(nodeId)
-        this.doubt(nodeId)
-      },
-    })
+    this.shard = options.shard
+    this.connections = options.shard?.connections
+      ?? new Connections({ members: options.members, credentials: options.credentials, protocol: '', nowMs: this.nowMs, onEnd: (nodeId) => { this.disconnected(nodeId) } })
     this.sweepTimer = setInterval(() => { this.sweep() }, CLIENT_LIMITS.sweepIntervalMs)
+  }
+
+  get isIdle(): boolean {
+    return this.all.size === 0
+  }
+
+  disconnected(nodeId: string): void {
+    this.asked.delete(nodeId)
+    this.doubt(nodeId)
   }
 
   /** `done` is called exactly once, never before `run` returns. */
@@ -90,8 +103,9 @@ export class ClusterClient implements OperationClient {
       return
     }
     const { kind, member, demand } = operation
-    const isDirect = this.isLeaderless || member !== undefined || (kind === 'read' && demand !== undefined && demand.level !== 'strong')
-    const waiting: Waiting = { operation, maybeDone: false, inFlight: false, attempt: 0, finished: false, isDirect, connection: null, avoided: null, obstacle: null }
+    const isDirect = this.isLeaderless || member !== undefined || (kind === 'read' && demand !== undefined && demand.level !== 'strong') || (kind === 'look' && this.shard !== undefined)
+    const avoided = isDirect ? this.shard?.strangers() ?? null : null
+    const waiting: Waiting = { operation, maybeDone: false, inFlight: false, attempt: 0, finished: false, isDirect, connection: null, avoided, obstacle: null }
     this.all.add(waiting)
     this.dispatch(waiting)
   }
@@ -115,9 +129,9 @@ export class ClusterClient implements OperationClient {
     if (this.closed) return
     this.closed = true
     clearInterval(this.sweepTimer)
-    if (this.searchTimer) clearInterval(this.searchTimer)
+    this.endSearch()
     for (const waiting of [...this.all]) this.giveUp(waiting, 'The client was closed.', 'closed')
-    this.connections.close()
+    if (this.shard === undefined) this.connections.close()
   }
 
   private dispatch(waiting: Waiting): void {
@@ -161,7 +175,7 @@ export class ClusterClient implements OperationClient {
       waiting.inFlight = false
       if (reply === null) this.lost(waiting, connection)
       else this.answered(waiting, reply, connection.member.nodeId)
-    }, demand)
+    }, demand, this.shard?.group)
   }
 
   private answered(waiting: Waiting, reply: Exclude<ClientReply, { code: 'tentative' }>, nodeId: string): void {
@@ -173,7 +187,8 @@ export class ClusterClient implements OperationClient {
       case 'not-yet': return this.elsewhere(waiting, nodeId, `${nodeId} is behind the session, or cut off from the others.`)
       case 'no-data':
         this.doubt(nodeId)
-        return member === undefined ? this.elsewhere(waiting, nodeId, waiting.obstacle) : this.refuse(waiting, 'no-data', `${nodeId} is a witness and holds no data.`)
+        if (member === undefined) return this.elsewhere(waiting, nodeId, waiting.obstacle)
+        return this.refuse(waiting, 'no-data', this.shard ? `${nodeId} is no member of group ${this.shard.group}.` : `${nodeId} is a witness and holds no data.`)
       case 'not-leader':
       case 'stopped':
         this.doubt(nodeId)
@@ -243,7 +258,9 @@ export class ClusterClient implements OperationClient {
       else if (waiting.isDirect && waiting.inFlight && waiting.connection?.isSilent === true) this.passOn(waiting)
     }
     this.held = this.held.filter((waiting) => !waiting.finished)
-    if (this.leaderId !== null && this.connections.get(this.leaderId)?.isSilent === true) this.search()
+    // A group that nobody asks for may have ended.
+    if (this.shard !== undefined && this.isIdle) this.endSearch()
+    else if (this.leaderId !== null && this.connections.get(this.leaderId)?.isSilent === true) this.search()
   }
 
   private passOn(waiting: Waiting): void {
@@ -263,6 +280,11 @@ export class ClusterClient implements OperationClient {
     this.askAll()
   }
 
+  private endSearch(): void {
+    if (this.searchTimer) clearInterval(this.searchTimer)
+    this.searchTimer = null
+  }
+
   private askAll(): void {
     for (const { nodeId } of this.connections.members) {
       if (this.asked.has(nodeId)) continue
@@ -273,7 +295,7 @@ export class ClusterClient implements OperationClient {
         this.asked.delete(nodeId)
         if (reply?.code === 'leading') this.claimed(nodeId, reply.term)
         else if (reply?.code === 'not-leader') this.connections.lastReason = 'no member leads'
-      })
+      }, undefined, this.shard?.group)
     }
   }
 
@@ -283,8 +305,7 @@ export class ClusterClient implements OperationClient {
     if (before !== null && before !== nodeId && term === this.term) return
     this.term = term
     this.leaderId = nodeId
-    if (this.searchTimer) clearInterval(this.searchTimer)
-    this.searchTimer = null
+    this.endSearch()
     // Whoever led before owes answers that are not worth waiting for any more.
     if (before !== null && before !== nodeId) this.connections.get(before)?.end('another member leads now')
     const { held } = this

@@ -68,7 +68,7 @@ export class Connection {
   }
 
   /** Queues a request. `onReply` is called exactly once but for tentative replies, never before `request` returns. */
-  request(kind: Operation['kind'] | 'who-leads', payload: Uint8Array, onReply: OnReply, demand?: Demand): void {
+  request(kind: Operation['kind'] | 'who-leads', payload: Uint8Array, onReply: OnReply, demand?: Demand, group = 0): void {
     if (this.ended) {
       setImmediate(() => { onReply(null) })
       return
@@ -77,7 +77,7 @@ export class Connection {
     if (this.pending.size === 0) this.heardMs = this.options.nowMs()
     this.pending.set(id, onReply)
     const isAtLevel = demand !== undefined && (kind === 'propose' || kind === 'read')
-    this.queue.push(encodeRequest(isAtLevel ? { kind: `${kind}-at`, id, demand, payload } : { kind, id, payload }))
+    this.queue.push(encodeRequest(isAtLevel ? { kind: `${kind}-at`, id, demand, payload, group } : { kind, id, payload, group }))
     this.schedule()
   }
 

@@ -19,7 +19,8 @@ export function atLevel(client: OperationClient, { level, positions, member, lan
   return {
     nowMs: client.nowMs,
     isLeaderless: client.isLeaderless === true,
-    leader: () => client.leader(),
+    shards: client.shards,
+    leader: (key) => client.leader(key),
     setMembers: (members) => { client.setMembers(members) },
     outvoted: () => client.outvoted(),
     close: () => { client.close() },

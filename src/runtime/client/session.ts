@@ -6,15 +6,14 @@
  * renews itself, and one that went so long without an answer takes itself for lost: the cluster counts from when a use was applied,
  * which is never before it was sent.
  */
+import type { Failed } from '../../core/shards'
 import { decodeReply, encodeCommand, type Operation, type Reply } from '../../core/statemachine'
 import { CLIENT_LIMITS } from './limits'
 import type { OperationClient, Outcome } from './types'
 
 /** It certainly had no effect. After `session-expired` a new session is needed. */
-interface NoEffect {
-  readonly kind: 'failed'
+interface NoEffect extends Failed {
   readonly code: 'session-expired' | 'too-many-outstanding' | 'limit-reached' | Extract<Outcome, { kind: 'failed' }>['code']
-  readonly message: string
 }
 
 /** It may or may not have taken effect, or still may. */
@@ -79,7 +78,9 @@ export class Session {
     this.outstanding.add(sequence)
     const [lowestOutstanding] = this.outstanding
     const payload = encodeCommand({ kind: 'operate', clientId: this.clientId, sequence, lowestOutstanding: lowestOutstanding ?? sequence, operation })
-    this.send(payload, deadlineMs, (outcome, reply) => {
+    // With shards only the configuration group knows this session, and only locks go there.
+    const isUse = this.client.shards === undefined || operation.kind === 'acquire' || operation.kind === 'release'
+    this.send(payload, deadlineMs, isUse, (outcome, reply) => {
       // After an unknown outcome it is not asked for again either, so its answer need not be kept.
       this.outstanding.delete(sequence)
       done(outcome.kind === 'ok' ? operationOutcome(reply, outcome.repeated) : outcome)
@@ -110,15 +111,15 @@ export class Session {
     })
   }
 
-  private send(payload: Uint8Array, deadlineMs: number, done: (outcome: Outcome, reply: Reply | null) => void): void {
+  private send(payload: Uint8Array, deadlineMs: number, isUse: boolean, done: (outcome: Outcome, reply: Reply | null) => void): void {
     const sentMs = this.client.nowMs()
-    this.sentMs = sentMs
+    if (isUse) this.sentMs = sentMs
     this.client.run({
       kind: 'propose', payload, repeatable: true, deadlineMs,
       done: (outcome) => {
         const reply = outcome.kind === 'ok' ? decodeReply(outcome.reply) : null
         if (reply?.kind === 'session-expired') this.lose('expired')
-        else if (reply !== null) this.answeredMs = Math.max(this.answeredMs, sentMs)
+        else if (reply !== null && isUse) this.answeredMs = Math.max(this.answeredMs, sentMs)
         done(outcome, reply)
       },
     })
@@ -127,7 +128,7 @@ export class Session {
   private renew(): void {
     this.isRenewing = true
     // Opening it again is finding it open, and a use of it.
-    this.send(encodeCommand({ kind: 'open-session', clientId: this.clientId }), this.client.nowMs() + RENEW_AFTER_MS, (outcome) => {
+    this.send(encodeCommand({ kind: 'open-session', clientId: this.clientId }), this.client.nowMs() + RENEW_AFTER_MS, true, (outcome) => {
       this.isRenewing = false
       if (outcome.kind === 'failed' && outcome.code === 'closed') this.leave()
       else this.schedule()

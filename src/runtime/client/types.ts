@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream'
 import type { Demand, DemandRefusal, Position } from '../../core/machine'
+import type { Failed, Procedure, Router } from '../../core/shards'
 
 export interface MemberAddress {
   readonly nodeId: string
@@ -9,15 +10,27 @@ export interface MemberAddress {
   readonly tunnel?: () => Promise<Duplex | null>
 }
 
+/** What the client of a sharded cluster can do beyond operations. */
+export interface Shards {
+  /** Resolves with `ifClosed` if the client is closed first. */
+  carryOut<Value>(procedure: (router: Router) => Procedure<Value>, ifClosed: Value): Promise<Value>
+  /** Waits for requests that are still under way, such as those that unlock the keys of a transaction. */
+  settle(): Promise<void>
+  /** The members of the key's group; null before the table is known. */
+  membersOf(key: string): readonly string[] | null
+}
+
 /** Sends operations to a cluster and says how each ended. */
 export interface OperationClient {
   readonly nowMs: () => number
   /** True: every member takes writes, and there are no sessions to open. */
   readonly isLeaderless?: boolean
+  /** Left out unless the cluster is sharded. */
+  readonly shards?: Shards | undefined
   /** `done` of the operation is called exactly once, never before `run` returns. */
   run(operation: Operation): void
-  /** The member taken for the leader now; null where none is known, or none answers for the others. */
-  leader(): string | null
+  /** The member taken for the leader now; null where none is known, or none answers for the others. With shards: of the group of `key`. */
+  leader(key?: string): string | null
   /** Whom to ask from now on. */
   setMembers(members: readonly MemberAddress[]): void
   /** How many answers of each member contradicted what enough others said. A leader's word is not checked. */
@@ -34,17 +47,19 @@ export interface Source {
   readonly position: Position | null
   /** How old the answer may be. Null if that is not known. */
   readonly ageMs: number | null
+  /** The group that answered, if the cluster is sharded and one did. */
+  readonly group?: number
 }
 
-/** `member-down`, `not-leader`: of the one member that was to be asked. */
-export type FailureCode = 'no-leader' | 'too-large' | 'busy' | 'closed' | 'refused' | 'member-down' | 'not-leader' | DemandRefusal
+/** `member-down`, `not-leader`: of the one member that was to be asked. `locked`: a transaction held the key for the whole time. */
+export type FailureCode = 'no-leader' | 'locked' | 'too-large' | 'busy' | 'closed' | 'refused' | 'member-down' | 'not-leader' | DemandRefusal
 
 /** How an operation ended. */
 export type Outcome =
   /** `repeated`: an earlier attempt went unanswered and may have taken effect before this one. */
   | { readonly kind: 'ok'; readonly reply: Uint8Array; readonly repeated: boolean; readonly source?: Source }
   /** It certainly had no effect. */
-  | { readonly kind: 'failed'; readonly code: FailureCode; readonly message: string }
+  | Failed & { readonly code: FailureCode }
   /** It was sent, and no answer came: it may or may not have taken effect, or still may. */
   | { readonly kind: 'unknown'; readonly message: string }
 

@@ -95,9 +95,9 @@ export const derivationOf = async (client: ConsoleClient, clusterId: string): Pr
 
 /** A client of the cluster that decides, and signs, as it asks. */
 export async function clientOn(console: ConsoleClient, clusterId: string): Promise<Client> {
-  const { nodes, protocol, clientKeyFile, credentialsFile } = await stateOf(console, clusterId)
+  const { nodes, protocol, clientKeyFile, credentialsFile, shards } = await stateOf(console, clusterId)
   const signing = clientKeyFile === undefined ? {} : { signCommand: signerIn(clientKeyFile) }
-  const client = createClient({ credentials: credentialsIn(credentialsFile), members: nodes.map(({ nodeId, address, port }) => ({ nodeId, host: address, port })), protocol, ...signing })
+  const client = createClient({ credentials: credentialsIn(credentialsFile), members: nodes.map(({ nodeId, address, port }) => ({ nodeId, host: address, port })), protocol, isSharded: shards !== undefined, ...signing })
   onTestFinished(() => { client.close() })
   return client
 }

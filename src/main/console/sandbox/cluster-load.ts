@@ -14,7 +14,7 @@ function clientsOf(cluster: Cluster) {
   const host = hostOf({ nodeId: 'load', ...(place && { host: place }) })
   const clients = place === undefined ? home : host.folder(`${clusterId}/load`)
   return {
-    clusterId, host, protocol, credentialsFile: clients.path(CREDENTIALS_FILE), ...(clientKey !== undefined && { clientKeyFile: clients.path(CLIENT_KEY_FILE) }),
+    clusterId, host, protocol, ...('shards' in cluster.file && { isSharded: true }), credentialsFile: clients.path(CREDENTIALS_FILE), ...(clientKey !== undefined && { clientKeyFile: clients.path(CLIENT_KEY_FILE) }),
     prepare: () => (place === undefined ? Promise.resolve(ok(null)) : makeLoadCredentials(home, clusterId, clients)),
   }
 }

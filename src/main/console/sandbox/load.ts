@@ -12,6 +12,7 @@ import { SANDBOX_LIMITS } from './limits'
 export interface LoadOptions {
   readonly clusterId: string
   readonly protocol: ProtocolName
+  readonly isSharded?: boolean
   readonly members: () => readonly PeerAddress[]
   readonly credentialsFile: string
   /** Left out: the clients do not sign. */
@@ -67,7 +68,7 @@ export class Load {
       else if (message.kind === 'log') this.options.log[message.level](`${clusterId}/load: ${message.text}`)
     })
     process.onExit((exit) => this.ended(process, exit))
-    process.post({ kind: 'start-load', protocol, members: members(), credentialsFile, ...(clientKeyFile === undefined ? {} : { clientKeyFile }), settings: this.current.settings })
+    process.post({ kind: 'start-load', protocol, ...(this.options.isSharded === true && { isSharded: true }), members: members(), credentialsFile, ...(clientKeyFile === undefined ? {} : { clientKeyFile }), settings: this.current.settings })
     // It was stopped while the process was being forked.
     if (!this.asked) await this.stop()
     return ok(null)

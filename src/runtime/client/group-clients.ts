@@ -1,0 +1,95 @@
+/** The way of a client to the groups of a sharded cluster: one connection to each process, and a leader for each group. */
+import { randomFillSync } from 'node:crypto'
+import { continuedRandom } from '../../core/base'
+import type { ShardTable } from '../../core/observation'
+import { CONFIGURATION_GROUP, groupOf, type Answer, type Ask, type Reach } from '../../core/shards'
+import { SHARDED_PROTOCOL } from '../../core/wire'
+import { ClusterClient, type ClusterClientOptions } from './cluster-client'
+import { Connections } from './connections'
+import type { Outcome } from './types'
+
+function answerOf(outcome: Outcome, leader: string | null): Answer {
+  if (outcome.kind !== 'ok') return outcome
+  const { reply, repeated, source } = outcome
+  const by = source?.by[0] ?? leader ?? ''
+  return source?.position ? { kind: 'answered', reply, repeated, by, standing: { position: source.position, ageMs: source.ageMs } } : { kind: 'answered', reply, repeated, by }
+}
+
+function unpredictable(): Reach['random'] {
+  const [a = 0, b = 0, c = 0, d = 0] = randomFillSync(new Uint32Array(4))
+  return continuedRandom([a, b, c, d])
+}
+
+export class GroupClients implements Reach {
+  readonly random = unpredictable()
+  readonly nowMs: () => number
+  readonly connections: Connections
+  private readonly options: ClusterClientOptions
+  private readonly table: () => ShardTable | null
+  private readonly clients = new Map<number, ClusterClient>()
+  private readonly timers = new Set<NodeJS.Timeout>()
+  private closed = false
+
+  /** `table` only tells which members to ask first, and which groups have ended. */
+  constructor(options: ClusterClientOptions, table: () => ShardTable | null) {
+    this.nowMs = options.nowMs ?? (() => performance.now())
+    this.options = options
+    this.table = table
+    this.connections = new Connections({
+      members: options.members, credentials: options.credentials, protocol: SHARDED_PROTOCOL, nowMs: this.nowMs,
+      onEnd: (nodeId) => { for (const client of this.clients.values()) client.disconnected(nodeId) },
+    })
+  }
+
+  /** No request is under way. */
+  get isIdle(): boolean {
+    return [...this.clients.values()].every((client) => client.isIdle)
+  }
+
+  of(group: number): ClusterClient {
+    const known = this.clients.get(group)
+    if (known !== undefined) return known
+    this.dropEnded()
+    const client = new ClusterClient({ ...this.options, shard: { group, connections: this.connections, strangers: () => this.strangersTo(group) } })
+    this.clients.set(group, client)
+    if (this.closed) client.close()
+    return client
+  }
+
+  ask({ group, ...request }: Ask, withinMs: number, done: (answer: Answer) => void): void {
+    const client = this.of(group)
+    client.run({ ...request, repeatable: true, deadlineMs: this.nowMs() + withinMs, done: (outcome) => { if (!this.closed) done(answerOf(outcome, client.leader())) } })
+  }
+
+  after(ms: number, run: () => void): void {
+    if (this.closed) return
+    const timer = setTimeout(() => {
+      this.timers.delete(timer)
+      run()
+    }, ms)
+    this.timers.add(timer)
+  }
+
+  /** Its procedures end without a word. */
+  close(): void {
+    this.closed = true
+    for (const timer of this.timers) clearTimeout(timer)
+    for (const client of this.clients.values()) client.close()
+    this.connections.close()
+  }
+
+  private strangersTo(group: number): Set<string> | null {
+    const table = this.table()
+    const members = table && groupOf(table, group)?.members
+    return members ? new Set(this.connections.members.flatMap(({ nodeId }) => (members.includes(nodeId) ? [] : [nodeId]))) : null
+  }
+
+  private dropEnded(): void {
+    const table = this.table()
+    for (const [group, client] of this.clients) {
+      if (table === null || group === CONFIGURATION_GROUP || groupOf(table, group) !== undefined || !client.isIdle) continue
+      client.close()
+      this.clients.delete(group)
+    }
+  }
+}
