@@ -15,6 +15,7 @@ import { prometheusContract } from './prometheus'
 import { receiversContract } from './receivers'
 import { sandboxContract } from './sandbox'
 import { shardsContract } from './shards'
+import { transactionsContract } from './transactions'
 import { silencesContract } from './silences'
 import { systemContract } from './system'
 
@@ -24,6 +25,7 @@ export const consoleContract = {
   ...conflictsContract,
   ...sandboxContract,
   ...shardsContract,
+  ...transactionsContract,
   ...loadContract,
   ...probeContract,
   ...enginesContract,

@@ -49,6 +49,8 @@ export const LAYERS = [
   row('src/main/console/sandbox', ['src/contract', 'src/core', 'src/runtime/trust', 'src/main/console/hosts', 'src/main/console/operations', 'src/main/console/time'], true, ['shamir-secret-sharing', 'valibot']),
   // A client of the clusters that have no leader.
   row('src/main/console/conflicts', ['src/contract', 'src/core', 'src/wire', 'src/runtime/client', 'src/runtime/trust'], true),
+  // A client for the transactions and sagas of the window.
+  row('src/main/console/transactions', ['src/contract', 'src/core', 'src/wire', 'src/runtime/client', 'src/runtime/signer', 'src/runtime/trust'], true),
   // Other machines are reached over SSH.
   row('src/main/console/hosts', ['src/contract', 'src/core', 'src/wire', 'src/main/ssh', 'src/main/installed'], true, ['valibot']),
   row('src/main/console/operations', ['src/contract', 'src/core', 'src/main/console/hosts'], true, ['valibot']),

@@ -18,6 +18,7 @@ import { inBackground } from './background'
 import { badgeOf } from './badge'
 import { clusterHandlers } from './cluster-handlers'
 import { conflictHandlers } from './conflicts'
+import { transactionHandlers } from './transactions'
 import { openCommandSocket, type CommandSocket } from './command-socket'
 import { BRIEF_HOLDER, openDataDirectory, openDocument, UnreadableFile, type DataDirectory, type DataDirectoryCode } from './data-directory'
 import { engineOf, Engines } from './engines'
@@ -374,6 +375,7 @@ export class ConsoleService {
     const { registry, engines, live, lists, notices, settings, statuses, recorder } = this
     return {
       ...conflictHandlers(this.sandboxOptions()),
+      ...transactionHandlers(this.sandboxOptions()),
       ...clusterHandlers({ registry, live, lists }), ...groupHandlers({ registry, live, past: recorder.past }),
       ...sandboxHandlers(this.sandboxOptions()),
       ...shardHandlers(this.sandboxOptions()),

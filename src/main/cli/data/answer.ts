@@ -5,10 +5,12 @@ import { printable, printed, type Outcome } from '../outcome'
 import { JSON_VERSION } from '../public-json'
 
 export interface Answer {
-  /** All but `done` and `unknown`: nothing was changed, or nothing is there. */
-  readonly outcome: 'done' | 'mismatch' | 'not-found' | 'held' | 'limit-reached' | 'not-yet' | 'unknown'
+  /** All but `done` and `unknown`: nothing was changed, or nothing is there. `partial`: a scan lacks the keys of some groups. */
+  readonly outcome: 'done' | 'mismatch' | 'not-found' | 'held' | 'locked' | 'undone' | 'limit-reached' | 'not-yet' | 'partial' | 'unknown'
   readonly text: string
   readonly hint?: string
+  /** What goes to standard output although it is not done. */
+  readonly found?: string
   /** For programs. */
   readonly fields?: Readonly<Record<string, unknown>>
   /** For people, beside the text. */
@@ -24,6 +26,7 @@ export interface Asked {
 
 function exitCodeOf({ outcome }: Answer): ExitCode {
   if (outcome === 'done') return EXIT.ok
+  if (outcome === 'partial') return EXIT.unreachable
   return outcome === 'unknown' ? EXIT.unknownOutcome : EXIT.refused
 }
 
@@ -40,9 +43,14 @@ function formed({ command, cluster }: Asked, answer: Answer, isJson: boolean): O
     const told = { version: JSON_VERSION, cluster: { id: cluster.id, name: cluster.name }, command, outcome, ...fields, ...(outcome === 'done' ? {} : { message: text }), ...(outcome === 'not-yet' && { hint }) }
     return { ...printed(toPublicJson(told, 2), exitCode), ...(outcome === 'unknown' ? complaint : {}) }
   }
-  if (outcome !== 'done') return { exitCode, ...complaint }
+  if (outcome !== 'done') return { ...(answer.found !== undefined && printed(answer.found)), exitCode, ...complaint }
   return { ...printed(text), ...(remark === undefined ? {} : { stderr: `${remark}\n` }) }
 }
+
+export const lockedAnswer = (what: string, id: string): Answer => ({
+  outcome: 'locked', text: `${what} is locked by transaction ${id}; nothing was changed.`, fields: { id },
+  hint: 'Try again later. `quorate data transactions` shows whom it waits for.',
+})
 
 /** What could not be carried out, and certainly had no effect. */
 export const NO_EFFECT: Readonly<Record<string, Omit<Failure, 'message'>>> = {
@@ -52,6 +60,7 @@ export const NO_EFFECT: Readonly<Record<string, Omit<Failure, 'message'>>> = {
   'not-leader': { code: 'not-leader', hint: 'Leave out --member: the write then finds the leader.' },
   'other-lineage': { code: 'session-before-recovery', hint: 'Use another session, or begin it again with `quorate data session delete NAME`.' },
   'level-refused': { code: 'level-refused', hint: 'Ask for a weaker --consistency.' },
+  'no-data': { code: 'no-data', hint: 'Leave out --member, or ask another member.' },
   'busy': { code: 'busy', hint: 'Try again.' },
 }
 

@@ -1,9 +1,10 @@
 /** What each command asks of the cluster, and what the answer means. */
 import { fail, ok, utf8Encode, type Failure, type Result } from '../../../core/base'
-import { ELEMENT_BYTES_MAX, SET_ELEMENTS_MAX, type Pair, type Query, type Reply, type SingleOperation } from '../../../core/statemachine'
-import { operateOnce, query } from '../../../runtime/client'
+import { slotOf, type KeyOperation } from '../../../core/shards'
+import { ELEMENT_BYTES_MAX, SET_ELEMENTS_MAX, type Pair, type Query, type Reply } from '../../../core/statemachine'
+import { operateOnce, query, type OperationOutcome } from '../../../runtime/client'
 import { columns } from '../table'
-import { NO_EFFECT, onOneLine, valueFields, valueText, type Answer } from './answer'
+import { lockedAnswer, NO_EFFECT, onOneLine, valueFields, valueText, type Answer } from './answer'
 import type { Reached } from './reach'
 import { versionsAnswer } from './siblings'
 
@@ -22,6 +23,7 @@ const OTHER_KIND = 'a cluster of Raft'
 /** Commands that need one order of all writes, and what serves in their place. */
 const INSTEAD: Readonly<Record<string, string>> = {
   cas: '`put --context`', append: '`set-add`', enqueue: '`set-add`', dequeue: '`elements` and `set-remove`', lock: OTHER_KIND, holder: OTHER_KIND,
+  transact: OTHER_KIND, saga: OTHER_KIND,
 }
 
 /** Refuses a command that needs agreement where every member takes writes by itself. */
@@ -30,8 +32,6 @@ export function checkAgreement({ cluster, client }: Reached, command: string): R
   if (instead === undefined || client.isLeaderless !== true) return ok()
   return fail('needs-agreement', `${command} needs agreement, which the members of ${cluster.name} do not seek: use ${instead} instead.`, 'Create a cluster that agrees: `quorate cluster create NAME --protocol raft`.')
 }
-
-type KeyOperation = Exclude<SingleOperation, { kind: 'transact' }>
 
 /** What an operation is about, for programs. */
 function aboutOf({ kind, key }: KeyOperation): NonNullable<Answer['fields']> {
@@ -50,14 +50,23 @@ async function change({ client, timeoutMs }: Reached, operation: KeyOperation, t
       const answer = told(outcome.reply)
       return answer === null ? nonsense() : ok({ ...answer, fields: { ...about, ...answer.fields } })
     }
-    case 'failed': return failureOf(outcome.code, `Nothing was changed: ${outcome.message}`)
+    case 'failed':
+      if (outcome.transaction === undefined) return failureOf(outcome.code, `Nothing was changed: ${outcome.message}`)
+      return ok({ ...lockedAnswer(operation.key, outcome.transaction), fields: { ...about, id: outcome.transaction } })
     case 'unknown': return ok({ outcome: 'unknown', text: `It is not known whether ${doubt}: ${outcome.message}`, hint, fields: about })
   }
 }
 
-async function ask({ client, timeoutMs }: Reached, asked: Query): Promise<Result<Reply>> {
-  const outcome = await query(client, asked, client.nowMs() + timeoutMs)
-  return outcome.kind === 'answered' ? ok(outcome.reply) : failureOf(outcome.kind === 'failed' ? outcome.code : 'no-leader', outcome.message)
+const send = ({ client, timeoutMs }: Reached, asked: Query): Promise<OperationOutcome> => query(client, asked, client.nowMs() + timeoutMs)
+const unanswered = (outcome: Exclude<OperationOutcome, { kind: 'answered' }>): Result<never> => failureOf(outcome.kind === 'failed' ? outcome.code : 'no-leader', outcome.message)
+
+/** Reads one object. `told` returns null for a reply that makes no sense. */
+async function read(reached: Reached, asked: Extract<Query, { key: string }>, about: NonNullable<Answer['fields']>, told: (reply: Reply) => Answer | null): Promise<CarriedOut> {
+  const outcome = await send(reached, asked)
+  const holder = outcome.kind === 'failed' ? outcome.transaction : undefined
+  if (outcome.kind !== 'answered' && holder === undefined) return unanswered(outcome)
+  const answer = outcome.kind === 'answered' ? told(outcome.reply) : lockedAnswer(asked.key, holder ?? '')
+  return answer === null ? nonsense() : ok({ ...answer, fields: { ...about, ...answer.fields } })
 }
 
 const done = (text: string, fields: NonNullable<Answer['fields']> = {}): Answer => ({ outcome: 'done', text, fields })
@@ -70,14 +79,12 @@ const plainly = (text: string, refused: Partial<Record<Reply['kind'], string>> =
   return why !== undefined && (kind === 'mismatch' || kind === 'not-found' || kind === 'limit-reached') ? { outcome: kind, text: why } : null
 }
 
-export async function get(reached: Reached, key: string): Promise<CarriedOut> {
-  const asked = await ask(reached, { kind: reached.client.isLeaderless === true ? 'versions' : 'get', key })
-  if (!asked.ok) return asked
-  const { value: reply } = asked
-  if (reply.kind === 'versions') return ok(versionsAnswer(key, reply))
-  if (reply.kind === 'not-found') return ok({ outcome: 'not-found', text: `${key} holds nothing.`, fields: { key } })
-  return reply.kind === 'value' ? ok(done(valueText(reply.value), { key, ...valueFields(reply.value) })) : nonsense()
-}
+export const get = (reached: Reached, key: string): Promise<CarriedOut> =>
+  read(reached, { kind: reached.client.isLeaderless === true ? 'versions' : 'get', key }, { key, ...(reached.client.shards && { slot: slotOf(key) }) }, (reply) => {
+    if (reply.kind === 'versions') return versionsAnswer(key, reply)
+    if (reply.kind === 'not-found') return { outcome: 'not-found', text: `${key} holds nothing.` }
+    return reply.kind === 'value' ? done(valueText(reply.value), valueFields(reply.value)) : null
+  })
 
 /** With a `context` it replaces exactly what the `get` of that context showed. */
 export const put = (reached: Reached, key: string, value: Uint8Array, context?: string): Promise<CarriedOut> =>
@@ -112,11 +119,8 @@ export const add = (reached: Reached, counter: string, delta: number): Promise<C
   return reply.kind === 'number' ? done(String(reply.value), { value: reply.value }) : null
 }, `${counter} was added to`, 'It may still be. Look with `quorate data count COUNTER` before you add again.')
 
-export async function count(reached: Reached, counter: string): Promise<CarriedOut> {
-  const asked = await ask(reached, { kind: 'count', key: counter })
-  if (!asked.ok) return asked
-  return asked.value.kind === 'number' ? ok(done(String(asked.value.value), { counter, value: asked.value.value })) : nonsense()
-}
+export const count = (reached: Reached, counter: string): Promise<CarriedOut> =>
+  read(reached, { kind: 'count', key: counter }, { counter }, (reply) => (reply.kind === 'number' ? done(String(reply.value), { value: reply.value }) : null))
 
 const SET_ONCE_MORE = 'It may still take effect. Look with `quorate data elements SET`.'
 const SET_LIMITS = `A set holds at most ${String(SET_ELEMENTS_MAX)} elements of ${String(ELEMENT_BYTES_MAX)} bytes; nothing was changed.`
@@ -128,21 +132,19 @@ export const setRemove = (reached: Reached, set: string, value: Uint8Array): Pro
   change(reached, { kind: 'set-remove', key: set, value }, plainly(`Removed from ${set}.`, { 'not-found': `${set} has no such element.`, 'limit-reached': SET_LIMITS }),
     `the element was removed from ${set}`, SET_ONCE_MORE)
 
-export async function elements(reached: Reached, set: string): Promise<CarriedOut> {
-  const asked = await ask(reached, { kind: 'elements', key: set })
-  if (!asked.ok) return asked
-  if (asked.value.kind !== 'elements') return nonsense()
-  const all = asked.value.elements
-  const fields = { set, elements: all.map(valueFields) }
-  return ok(all.length === 0 ? { outcome: 'not-found', text: `${set} is empty.`, fields } : done(all.map((each) => onOneLine(valueText(each))).join('\n'), fields))
-}
+export const elements = (reached: Reached, set: string): Promise<CarriedOut> => read(reached, { kind: 'elements', key: set }, { set }, (reply) => {
+  if (reply.kind !== 'elements') return null
+  const all = reply.elements
+  const fields = { elements: all.map(valueFields) }
+  return all.length === 0 ? { outcome: 'not-found', text: `${set} is empty.`, fields } : done(all.map((each) => onOneLine(valueText(each))).join('\n'), fields)
+})
 
 export type LockState = Extract<Reply, { kind: 'lock' }>
 
 export async function lockState(reached: Reached, lock: string): Promise<Result<LockState>> {
-  const asked = await ask(reached, { kind: 'lock', key: lock })
-  if (!asked.ok) return asked
-  return asked.value.kind === 'lock' ? ok(asked.value) : nonsense()
+  const outcome = await send(reached, { kind: 'lock', key: lock })
+  if (outcome.kind !== 'answered') return unanswered(outcome)
+  return outcome.reply.kind === 'lock' ? ok(outcome.reply) : nonsense()
 }
 
 export async function holder(reached: Reached, lock: string): Promise<CarriedOut> {
@@ -154,6 +156,7 @@ export async function holder(reached: Reached, lock: string): Promise<CarriedOut
 }
 
 const SIBLING_MARKS_MAX = 1_000
+const OWN_MOMENTS = 'Each group answered at a moment of its own.'
 
 /** The keys of which one member knows siblings; none if it does not answer. */
 async function keysWithSiblings({ client, timeoutMs }: Reached, prefix: string): Promise<ReadonlySet<string>> {
@@ -166,20 +169,27 @@ async function keysWithSiblings({ client, timeoutMs }: Reached, prefix: string):
 export async function scan(reached: Reached, from: string, prefix: string, limit: number): Promise<CarriedOut> {
   const pairs: Pair[] = []
   let more = true
-  for (let next = from; more && pairs.length < limit;) {
-    const asked = await ask(reached, { kind: 'scan', prefix, from: next, to: null, limit: limit - pairs.length })
-    if (!asked.ok) return asked
-    if (asked.value.kind !== 'pairs') return nonsense()
-    pairs.push(...asked.value.pairs)
-    const last = asked.value.pairs.at(-1)
-    more = asked.value.more && last !== undefined
+  let lacking: { readonly silent: readonly number[]; readonly message: string } | null = null
+  for (let next = from; more && pairs.length < limit && lacking === null;) {
+    const outcome = await send(reached, { kind: 'scan', prefix, from: next, to: null, limit: limit - pairs.length })
+    if (outcome.kind === 'failed' && outcome.transaction !== undefined) return ok(lockedAnswer('A key of the scan', outcome.transaction))
+    const partial = outcome.kind === 'failed' ? outcome.partial : undefined
+    if (outcome.kind !== 'answered' && partial === undefined) return unanswered(outcome)
+    const page = outcome.kind === 'answered' ? outcome.reply : partial?.page
+    if (page?.kind !== 'pairs') return nonsense()
+    if (outcome.kind === 'failed' && partial) lacking = { silent: partial.silent, message: outcome.message }
+    for (const pair of page.pairs) pairs.push(pair)
+    const last = page.pairs.at(-1)
+    more = page.more && last !== undefined
     next = `${last?.key ?? ''}\0`
   }
-  const last = pairs.at(-1)?.key ?? ''
   const open = await keysWithSiblings(reached, prefix)
-  return ok({
-    outcome: 'done', text: pairs.length === 0 ? 'Nothing is there.' : columns(pairs.map(({ key, value }) => [onOneLine(key), `${onOneLine(valueText(value))}${open.has(key) ? '  (has siblings)' : ''}`])),
-    fields: { pairs: pairs.map(({ key, value }) => ({ key, ...valueFields(value), ...(open.has(key) && { hasSiblings: true }) })), more },
-    ...(more ? { remark: `There are more after ${onOneLine(last)}; see --limit.` } : {}),
-  })
+  const text = pairs.length === 0 ? 'Nothing is there.' : columns(pairs.map(({ key, value }) => [onOneLine(key), `${onOneLine(valueText(value))}${open.has(key) ? '  (has siblings)' : ''}`]))
+  const isSharded = reached.client.shards !== undefined
+  const fields = { pairs: pairs.map(({ key, value }) => ({ key, ...valueFields(value), ...(open.has(key) && { hasSiblings: true }) })), more, ...(isSharded && { note: OWN_MOMENTS, silentGroups: lacking?.silent ?? [] }) }
+  if (lacking !== null) {
+    return ok({ outcome: 'partial', text: `Keys are missing. ${lacking.message}`, hint: 'See the groups with `quorate cluster shards NAME`.', fields, ...(pairs.length > 0 && { found: text }) })
+  }
+  const remark = [...(isSharded ? [OWN_MOMENTS] : []), ...(more ? [`There are more after ${onOneLine(pairs.at(-1)?.key ?? '')}; see --limit.`] : [])].join(' ')
+  return ok({ outcome: 'done', text, fields, ...(remark !== '' && { remark }) })
 }

@@ -4,6 +4,7 @@ import { fail, ok, type Result } from '../../../core/base'
 import { memberOf } from '../../../core/clock'
 import { lineageOf, POSITION_STAMP, SessionPositions, type Level } from '../../../core/machine'
 import { levelsOf, offersLevel, PROTOCOLS } from '../../../core/protocols'
+import { groupPositions, positionAfterWriting, slotOf } from '../../../core/shards'
 import { atLevel, type Source } from '../../../runtime/client'
 import type { Answer } from './answer'
 import type { CarriedOut } from './carry-out'
@@ -18,10 +19,10 @@ export interface ConsistencyOptions {
 }
 
 /** Without a wish: the strongest level that the cluster gives. */
-function chooseLevel({ protocol, options, nodes }: SandboxState, wish: Level | undefined): Result<Level> {
+function chooseLevel({ protocol, options, nodes, shards }: SandboxState, wish: Level | undefined): Result<Level> {
   const level = wish ?? levelsOf(protocol, options, nodes.length)[0] ?? 'eventual'
   const offered = offersLevel(protocol, level, options, nodes.length)
-  return offered.ok ? ok(PROTOCOLS[protocol].mayLie ? 'strong' : level) : offered
+  return offered.ok ? ok(PROTOCOLS[protocol].mayLie || (shards !== undefined && level === 'causal') ? 'strong' : level) : offered
 }
 
 function checkMember({ cluster, state: { nodes } }: ReachedCluster, member: string): Result<undefined> {
@@ -48,7 +49,8 @@ function sourceFields(sources: readonly Source[]): NonNullable<Answer['fields']>
   const last = sources.at(-1)
   if (last === undefined) return { by: null, position: null, ageMs: null }
   const ageMs = Math.max(...sources.map((each) => each.ageMs ?? Infinity))
-  return { by: [...new Set(sources.flatMap(({ by }) => by))].join(','), position: positionJson(last.position), ageMs: Number.isFinite(ageMs) ? ageMs : null }
+  const position = last.group === undefined ? last.position : groupPositions(last.position).get(last.group) ?? null
+  return { ...(last.group !== undefined && { group: last.group }), by: [...new Set(sources.flatMap(({ by }) => by))].join(','), position: positionJson(position), ageMs: Number.isFinite(ageMs) ? ageMs : null }
 }
 
 /** A command that names no level ends as unreachable while no member leads. */
@@ -59,9 +61,9 @@ function orNotYet(result: CarriedOut, level: Level, { consistency, member }: Con
 }
 
 /** A removed member may have taken writes with it: then waiting does not help. */
-function withLossHint(answer: Answer, session: KeptSession | null, { nodes }: SandboxState): Answer {
+function withLossHint(answer: Answer, session: KeptSession | null, { nodes, shards }: SandboxState): Answer {
   const seen = session?.positions.seen
-  if (answer.outcome !== 'not-yet' || !seen || !('vector' in seen)) return answer
+  if (answer.outcome !== 'not-yet' || shards !== undefined || !seen || !('vector' in seen)) return answer
   const gone = [...seen.vector.keys()].filter((name) => name !== POSITION_STAMP).map(memberOf).find((id) => !nodes.some(({ nodeId }) => nodeId === id))
   return gone === undefined ? answer : { ...answer, hint: `The session has seen writes of ${gone}, which was removed. If this lasts, they are lost. ${beginAgain(session.name)}` }
 }
@@ -86,8 +88,10 @@ export async function consistently(reached: ReachedCluster, options: Consistency
   const sources: Source[] = []
   const positions = session.value?.positions ?? new SessionPositions()
   const client = isPlain ? reached.client : atLevel(reached.client, { level: level.value, positions, member, onSource: (source) => sources.push(source) })
-  const result = orNotYet(await work({ ...reached, client }), level.value, options, cluster.name)
-  const saved = session.value === null || sources.length === 0 ? ok() : await sessions.save(session.value, here)
+  const before = positions.written
+  const wrote = (keys: readonly string[]): void => { if (client.shards) positions.wrote(positionAfterWriting(keys.map(slotOf))) }
+  const result = orNotYet(await work({ ...reached, client, wrote }), level.value, options, cluster.name)
+  const saved = session.value === null || (sources.length === 0 && positions.written === before) ? ok() : await sessions.save(session.value, here)
   if (!result.ok) return result
   const fields = { ...result.value.fields, consistency: isPlain ? 'strong' : level.value, ...(session.value && { session: session.value.name }), ...sourceFields(sources) }
   return ok({ ...withLossHint(result.value, session.value, state), fields, ...(!saved.ok && { warning: `${saved.error.message} Its next reads may be older than this command.` }) })

@@ -2,16 +2,19 @@
 import { Command, Option } from 'commander'
 import type { Result } from '../../../core/base'
 import { LEVELS } from '../../../core/machine'
+import { parseSaga, parseTransaction } from '../../../core/shards'
 import { clusterOption, dataOption, type Finish } from '../fault-command'
 import { failed, inForm, type Outcome } from '../outcome'
 import { parseInteger } from '../quantities'
 import { answered } from './answer'
 import { add, append, checkAgreement, compareAndSwap, count, dequeue, elements, enqueue, get, holder, put, remove, scan, setAdd, setRemove, type CarriedOut } from './carry-out'
 import { consistently, type ConsistencyOptions } from './consistency'
-import { parseDelta, parseName, parseSeconds, readValue } from './input'
+import { parseDelta, parseName, parseSeconds, readRequest, readValue } from './input'
 import { lockAndRun } from './lock'
 import { reach, type DataOptions, type Reached } from './reach'
 import { sessionCommand } from './session-command'
+import { sagaAnswer, transactionAnswer } from './transactions'
+import { unfinished } from './unfinished'
 
 const TIMEOUT_SECONDS = '10'
 const TIMEOUT_SECONDS_MAX = 3_600
@@ -22,7 +25,7 @@ const PAIRS_MAX = 100_000
 const DATA_EXIT_CODES_HELP = `
 Exit codes:
   0  done
-  1  refused: another value, no value, a limit reached, a lock that another client holds, or not yet at the level asked for; nothing was changed
+  1  refused: another value, no value, a limit reached, a lock that another client holds, a key that a transaction holds, or not yet at the level asked for; nothing was changed
   2  wrong usage
   3  nobody answered in time (no member, or no running console); nothing was changed
   6  it could not be carried out; nothing was changed
@@ -125,6 +128,53 @@ function otherCommands(sub: Sub, { finish }: Host): void {
   })
 }
 
+const FILE = 'JSON; - for standard input'
+
+function transactionCommands(data: Command, host: Host): void {
+  const { finish, say } = host
+  const sub: Sub = (name, description) => shared(data.command(name).description(description), host).option('--json', 'print JSON as described in docs/json.md')
+  const SESSION = ['--session <name>', 'later reads of this session at read-your-writes show what it wrote'] as const
+  sub('transact', 'change several keys together, or not at all').argument('<file>', FILE).option(...SESSION).action(async (file: string, options: DataOptions) => {
+    const transaction = await readRequest(file, () => process.stdin, parseTransaction)
+    finish(transaction.ok ? await carriedOut('transact', options, (reached) => transactionAnswer(reached, transaction.value)) : inForm(failed(transaction.error), options.json))
+  }).addHelpText('after', `
+expect: what keys must hold, null for nothing. read: keys whose values from before the writes are printed. write: put, append, delete, and add for counters.
+
+Example:
+  $ cat transfer.json
+  {"expect": {"ann": "100", "receipt": null}, "read": ["ben"],
+   "write": [{"kind": "put", "key": "ann", "value": "90"}, {"kind": "add", "counter": "sales", "value": 1}]}
+  $ quorate data transact transfer.json --cluster shop
+${DATA_EXIT_CODES_HELP}`)
+  sub('saga', 'run steps one by one, and undo them in reverse if one fails').argument('<file>', FILE).option(...SESSION).action(async (file: string, options: DataOptions) => {
+    const saga = await readRequest(file, () => process.stdin, parseSaga)
+    finish(saga.ok ? await carriedOut('saga', options, (reached) => sagaAnswer(reached, saga.value, options.json === true ? null : say)) : inForm(failed(saga.error), options.json))
+  }).addHelpText('after', `
+do and undo are requests as for transact, each within one slot: keys with the same {tag} share a slot. A step that cannot be undone says "last": true.
+Others see each step as soon as it is done. The cluster carries the saga on if this command ends first.
+
+Example:
+  $ cat trip.json
+  {"steps": [{"do": {"expect": {"seat/4": null}, "write": [{"kind": "put", "key": "seat/4", "value": "ann"}]},
+              "undo": {"write": [{"kind": "delete", "key": "seat/4"}]}},
+             {"do": {"write": [{"kind": "add", "counter": "tickets", "value": 1}]}, "last": true}]}
+  $ quorate data saga trip.json --cluster shop
+
+Exit codes:
+  0  all steps are done
+  1  a step failed, and those before it are undone
+  8  the saga has not ended within --timeout, and goes on
+  2, 3 and 6 as for the other commands of data; nothing was changed`)
+  sub('transactions', 'the transactions in doubt, and the sagas that have not ended').action(async (options: DataOptions) => {
+    const timeout = parseSeconds(options.timeout, TIMEOUT_SECONDS_MAX)
+    finish(inForm(timeout.ok ? await reach(options, timeout.value, (reached) => unfinished(reached, options.json === true)) : failed(timeout.error), options.json))
+  }).addHelpText('after', `
+A transaction in doubt holds its keys until its coordinator's group has a majority again. Then it ends by itself.
+
+Example:
+  $ quorate data transactions --cluster shop --json`)
+}
+
 function lockCommand(host: Host): Command {
   const { say, environment, finish } = host
   return shared(new Command('lock').description('run a command while holding a lock, and give it back at its end').usage('[options] <lock> -- <command> [arguments...]')
@@ -153,7 +203,7 @@ ${DATA_EXIT_CODES_HELP}`)
 
 export function dataCommand(fallback: string, environment: NodeJS.ProcessEnv, say: (text: string) => void, finish: Finish): Command {
   const host: Host = { fallback, environment, say, finish }
-  const data = new Command('data').description('what a cluster of Quorate holds: keys, queues, counters, sets and locks')
+  const data = new Command('data').description('what a cluster of Quorate holds: keys, queues, counters, sets, locks and transactions')
   const sub: Sub = (name, description) => shared(data.command(name).description(description), host).option('--json', 'print JSON as described in docs/json.md')
     .addOption(new Option('--consistency <level>', 'what the answer must hold (default: strong, or the strongest that the cluster gives)').choices(LEVELS))
     .option('--session <name>', 'commands with the same name are one session: causal and read-your-writes speak of it')
@@ -161,6 +211,7 @@ export function dataCommand(fallback: string, environment: NodeJS.ProcessEnv, sa
     .addHelpText('after', DATA_EXIT_CODES_HELP)
   pairCommands(sub, host)
   otherCommands(sub, host)
+  transactionCommands(data, host)
   data.addCommand(lockCommand(host))
   data.addCommand(sessionCommand(fallback, finish))
   return data.addHelpText('after', `
@@ -170,6 +221,7 @@ A write takes effect at most once. What a read holds depends on --consistency (d
   read-your-writes  the writes of the session
   eventual          what the member has now; --json says how old that may be
 In a cluster that keeps siblings, a put without --context stands beside what the key holds.
+In a sharded cluster every command finds the group of its key, and causal is answered as strong.
 
 Examples:
   $ quorate data put greeting hello
@@ -183,5 +235,6 @@ Examples:
   $ quorate data add visits 5 --cluster demo
   $ quorate data lock nightly --wait 60 -- ./backup.sh
   $ quorate data holder nightly
+  $ quorate data transact transfer.json
 ${DATA_EXIT_CODES_HELP}`)
 }

@@ -1,5 +1,7 @@
 /** What is typed after `quorate data`. */
+import { createReadStream } from 'node:fs'
 import { fail, ok, utf8Decode, utf8Encode, type Result } from '../../../core/base'
+import { REQUEST_CHARACTERS_MAX } from '../../../core/shards'
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../core/statemachine'
 
 const usage = (message: string, hint: string): Result<never, 'usage'> => fail('usage', message, hint)
@@ -28,6 +30,20 @@ export async function readValue(text: string, standardInput: () => AsyncIterable
   if (bytes.length > VALUE_BYTES_MAX) return usage('The value is too large.', `Give at most ${String(VALUE_BYTES_MAX)} bytes.`)
   if (text === '-' && utf8Decode(bytes) === null) return usage('Standard input is no UTF-8 text.', 'Values are text here; encode other bytes, for example with base64.')
   return ok(bytes)
+}
+
+/** Reads a transaction or a saga from a file; of `-` from standard input. */
+export async function readRequest<Value>(file: string, standardInput: () => AsyncIterable<Uint8Array>, parse: (text: string) => Result<Value>): Promise<Result<Value>> {
+  const name = file === '-' ? 'Standard input' : file
+  try {
+    const bytes = await readAtMost(file === '-' ? standardInput() : createReadStream(file), REQUEST_CHARACTERS_MAX + 1)
+    if (bytes.length > REQUEST_CHARACTERS_MAX) return fail('invalid-input', `${name} is too large.`, 'A request holds at most 1,000 keys and 256 KiB.')
+    const text = utf8Decode(bytes)
+    return text === null ? fail('invalid-input', `${name} is no UTF-8 text.`, 'Give a JSON file.') : parse(text)
+  } catch (error) {
+    if (!(error instanceof Error && 'code' in error)) throw error
+    return usage(`${name} cannot be read (${String(error.code)}).`, 'Give a JSON file, or - for standard input.')
+  }
 }
 
 async function readAtMost(input: AsyncIterable<Uint8Array>, bytesMax: number): Promise<Uint8Array> {

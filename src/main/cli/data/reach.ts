@@ -1,5 +1,7 @@
 /** From the name of a cluster to its members: the console that runs it tells where they are, and is asked nothing more. */
+import type { ClusterView } from '../../../contract/clusters'
 import type { SandboxState } from '../../../contract/sandbox'
+import type { Result } from '../../../core/base'
 import { PROTOCOLS } from '../../../core/protocols'
 import { connectCluster, type OperationClient } from '../../../runtime/client'
 import { commandSigner, readPrivateKey } from '../../../runtime/signer'
@@ -21,6 +23,8 @@ export interface Reached {
   readonly client: OperationClient
   /** For one exchange with the members. */
   readonly timeoutMs: number
+  /** Adds keys that a transaction or a saga wrote to the session. */
+  readonly wrote?: (keys: readonly string[]) => void
 }
 
 /** The same, with what the console knows. */
@@ -30,7 +34,12 @@ export interface ReachedCluster extends Reached {
   readonly exists: (clusterId: string) => Promise<boolean>
 }
 
-export async function reach(options: Pick<DataOptions, 'cluster' | 'data'>, timeoutMs: number, work: (reached: ReachedCluster) => Promise<Outcome>): Promise<Outcome> {
+export interface WatchedCluster extends ReachedCluster {
+  /** What the console has observed. */
+  readonly view: () => Promise<Result<ClusterView>>
+}
+
+export async function reach(options: Pick<DataOptions, 'cluster' | 'data'>, timeoutMs: number, work: (reached: WatchedCluster) => Promise<Outcome>): Promise<Outcome> {
   return onCluster(options.data, options.cluster, async (connection, { id, name }) => {
     const state = await connection.call('sandbox.state', { clusterId: id })
     if (!state.ok) return failed(state.error)
@@ -49,10 +58,11 @@ export async function reach(options: Pick<DataOptions, 'cluster' | 'data'>, time
     // Those that are down too: how many have to say the same is counted from all of them.
     const network = openNetwork({ config: state.value.sshConfig ?? null, questions: questionsHere(false, options.data) })
     const members = nodes.map(({ nodeId, host, address, port }) => ({ nodeId, host: address, port, ...(host !== undefined && { tunnel: () => network.dial(host, { host: address, port }) }) }))
-    const client = connectCluster({ credentials: credentials.value, members, protocol, ...(key === null ? {} : { signCommand: commandSigner(key.value) }) })
+    const client = connectCluster({ credentials: credentials.value, members, protocol, isSharded: state.value.shards !== undefined, ...(key === null ? {} : { signCommand: commandSigner(key.value) }) })
     try {
-      return await work({ cluster: { id, name }, client, timeoutMs, state: state.value, exists: async (clusterId) => (await connection.call('sandbox.state', { clusterId })).ok })
+      return await work({ cluster: { id, name }, client, timeoutMs, state: state.value, exists: async (clusterId) => (await connection.call('sandbox.state', { clusterId })).ok, view: () => connection.call('clusters.view', { clusterId: id }) })
     } finally {
+      await client.shards?.settle()
       client.close()
       network.close()
     }
