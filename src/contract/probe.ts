@@ -19,6 +19,12 @@ export const PROBE_LIMITS = {
 export const PROBE_FAULTS = ['partition', 'kill', 'pause', 'slow'] as const
 export type ProbeFaultKind = (typeof PROBE_FAULTS)[number]
 
+/** `kv`: reads and writes of single keys. The others are transactions, and need the level `strong`. */
+export const PROBE_MODELS = ['kv', 'list-append', 'bank'] as const
+export type ProbeModel = (typeof PROBE_MODELS)[number]
+/** The accounts of the model `bank`, and what they hold together. */
+export const BANK = { accounts: 8, total: 800 } as const
+
 const whole = (min: number, max: number = Number.MAX_SAFE_INTEGER) => v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max))
 const number = v.pipe(v.number(), v.finite())
 const text = (charactersMax: number) => v.pipe(v.string(), v.maxLength(charactersMax))
@@ -28,6 +34,7 @@ const level = v.picklist(LEVELS)
 
 const settings = v.object({
   consistency: level,
+  model: v.optional(v.picklist(PROBE_MODELS), 'kv'),
   seconds: whole(1, PROBE_LIMITS.secondsMax),
   clients: whole(1, PROBE_LIMITS.clientsMax),
   /** At most this many requests a second, all clients together. */
@@ -35,7 +42,7 @@ const settings = v.object({
   faults: list(v.picklist(PROBE_FAULTS)),
 })
 export type ProbeSettings = v.InferOutput<typeof settings>
-export const PROBE_DEFAULTS: ProbeSettings = { consistency: 'strong', seconds: 20, clients: 8, ratePerSecond: 1_000, faults: ['partition', 'kill'] }
+export const PROBE_DEFAULTS: ProbeSettings = { consistency: 'strong', model: 'kv', seconds: 20, clients: 8, ratePerSecond: 1_000, faults: ['partition', 'kill'] }
 
 /** What the process of the clients is started with. */
 export const probePlanSchema = v.object({
@@ -134,8 +141,8 @@ export const verdictOf = (run: ProbeRun): ProbeVerdict => run.finding?.verdict ?
 export const levelsBelow = (promised: Level): readonly Level[] => LEVELS.slice(LEVELS.indexOf(promised) + 1)
 
 /** The command that judges a file again, for a POSIX shell. */
-export const checkCommandOf = (file: string, { check }: ProbeFinding): string =>
-  `quorate check ${/^[\w./-]+$/.test(file) ? file : `'${file.replaceAll('\'', '\'\\\'\'')}'`} --model kv --consistency ${check}`
+export const checkCommandOf = (file: string, { check }: ProbeFinding, model: ProbeModel): string =>
+  `quorate check ${/^[\w./-]+$/.test(file) ? file : `'${file.replaceAll('\'', '\'\\\'\'')}'`} --model ${model} --consistency ${check}${model === 'bank' ? ` --total ${BANK.total}` : ''}`
 
 /** `isConfirmed`: a person has agreed to faults on other hosts. */
 const wanted = v.object({ clusterId, settings, isConfirmed: v.boolean() })

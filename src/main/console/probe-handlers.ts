@@ -19,7 +19,10 @@ function targetOf(clusterId: string, options: SandboxHandlersOptions, live: Live
   const { home } = cluster.options
   return {
     state: () => cluster.state(),
-    leader: () => cluster.moment().observations.find(({ nodeId, groups }) => groups.some(({ leaderId, purpose }) => purpose === undefined && leaderId === nodeId))?.nodeId ?? null,
+    leader: () => {
+      const leaders = cluster.moment().observations.flatMap(({ nodeId, groups }) => groups.filter(({ leaderId, purpose }) => purpose === undefined && leaderId === nodeId).map(() => nodeId))
+      return leaders[Math.floor(Math.random() * leaders.length)] ?? null
+    },
     startClients: (plan) => startProbeClients(cluster, plan),
     harm: async (fault) => {
       live.planned(clusterId)

@@ -3,7 +3,7 @@ import { accessSync, constants, existsSync, readFileSync, statSync, writeFileSyn
 import path from 'node:path'
 import { Command, Option } from 'commander'
 import type { ClusterInfo } from '../../../contract/clusters'
-import { PROBE_DEFAULTS, PROBE_FAULTS, PROBE_LIMITS, type ProbeRun, type ProbeSettings } from '../../../contract/probe'
+import { PROBE_DEFAULTS, PROBE_FAULTS, PROBE_LIMITS, PROBE_MODELS, type ProbeRun, type ProbeSettings } from '../../../contract/probe'
 import { fail, ok, type Result } from '../../../core/base'
 import { LEVELS } from '../../../core/machine'
 import { levelsOf } from '../../../core/protocols'
@@ -21,6 +21,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 interface Given {
   readonly consistency?: string
+  readonly model: string
   readonly seconds: string
   readonly clients: string
   readonly rate: string
@@ -35,6 +36,8 @@ interface Given {
 function settingsOf(given: Given): Result<ProbeSettings> {
   const consistency = LEVELS.find((each) => each === (given.consistency ?? PROBE_DEFAULTS.consistency))
   if (consistency === undefined) return fail('usage', `${given.consistency ?? ''} is no consistency level.`, `Give one of ${LEVELS.join(', ')}.`)
+  const model = PROBE_MODELS.find((each) => each === given.model)
+  if (model === undefined) return fail('usage', `${given.model} is no model of a probe.`, `Give one of ${PROBE_MODELS.join(', ')}.`)
   const named = given.faults === 'none' || given.faults === '' ? [] : given.faults.split(',').map((each) => each.trim())
   const unknown = named.find((each) => !PROBE_FAULTS.some((kind) => kind === each))
   if (unknown !== undefined) return fail('usage', `"${unknown}" is no kind of fault.`, `Give some of ${PROBE_FAULTS.join(', ')}; or none.`)
@@ -44,7 +47,7 @@ function settingsOf(given: Given): Result<ProbeSettings> {
   if (!clients.ok) return clients
   const rate = parseInteger(given.rate, 1, PROBE_LIMITS.ratePerSecondMax, 'rate')
   if (!rate.ok) return rate
-  return ok({ consistency, seconds: seconds.value, clients: clients.value, ratePerSecond: rate.value, faults: PROBE_FAULTS.filter((kind) => named.includes(kind)) })
+  return ok({ consistency, model, seconds: seconds.value, clients: clients.value, ratePerSecond: rate.value, faults: PROBE_FAULTS.filter((kind) => named.includes(kind)) })
 }
 
 function isWritable(file: string): boolean {
@@ -75,7 +78,7 @@ async function probe(client: ConsoleClient, cluster: ClusterInfo, wanted: ProbeS
   const state = await client.call('sandbox.state', { clusterId })
   if (!state.ok) return failed(state.error)
   const [strongest = wanted.consistency] = levelsOf(state.value.protocol, state.value.options, state.value.nodes.length)
-  const settings = given.consistency === undefined ? { ...wanted, consistency: strongest } : wanted
+  const settings = given.consistency === undefined && wanted.model === 'kv' ? { ...wanted, consistency: strongest } : wanted
   const endWatch = client.open('probe.watch', { clusterId }, (run) => person.show(run && progressOf(run)))
   const cancel = (): void => void client.call('probe.cancel', { clusterId })
   // One Ctrl-C may come twice: from the terminal, and from the launcher.
@@ -101,6 +104,7 @@ export function probeCommand(dataDirectory: string, finish: Finish): Command {
   return new Command('probe').description('put load and faults on a running cluster, and judge what its clients were told')
     .argument('[cluster]', 'name or id (needed where there are several)')
     .option('--consistency <level>', `the promise to try: ${LEVELS.join(', ')} (default: the strongest that the cluster gives)`)
+    .option('--model <name>', 'kv: single keys; list-append: transactions are strictly serializable; bank: transfers keep the sum', PROBE_DEFAULTS.model)
     .option('--seconds <n>', 'how long the load runs', String(PROBE_DEFAULTS.seconds))
     .option('--clients <n>', 'how many clients ask at once', String(PROBE_DEFAULTS.clients))
     .option('--rate <n>', `at most so many requests a second, and ${PROBE_LIMITS.requestsMax} in all`, String(PROBE_DEFAULTS.ratePerSecond))
@@ -122,6 +126,7 @@ The probe uses keys of its own and removes them. It undoes its own faults, after
 Examples:
   $ quorate probe orders
   $ quorate probe orders --consistency causal --seconds 20 --clients 8 --faults partition,kill --out history.ndjson
+  $ quorate probe shop --model list-append
 
 Exit codes:
   0  the promise was kept

@@ -19,13 +19,14 @@ export function progressOf({ phase, elapsedMs, settings, counts, faults }: Probe
 const reasonOf = ({ finding, trouble }: ProbeRun): string | null => (finding === null ? trouble ?? 'The probe was cancelled.' : finding.sentence)
 
 function linesOf(name: string, run: ProbeRun): readonly (string | false)[] {
-  const { settings: { consistency, clients }, counts: { ok, failed, unknown }, finding, faults, files, keysLeft, trouble } = run
+  const { settings: { model, clients }, counts: { ok, failed, unknown }, finding, faults, files, keysLeft, trouble } = run
+  const consistency = model === 'kv' ? run.settings.consistency : model
   const heads = {
     kept: `✓ ${name} kept its promise: ${consistency} (${finding?.check ?? ''}).`,
     broken: `✗ ${name} has broken its promise: ${consistency} (${finding?.check ?? ''}).`,
     undecided: `? It is undecided whether ${name} keeps its promise: ${consistency}.`,
   }
-  const [reason, stays, again] = [reasonOf(run), faults.some(({ untilMs }) => untilMs === null), files.smallest ?? files.history]
+  const [reason, stays, again] = [reasonOf(run), faults.some(({ untilMs }) => untilMs === null), (model === 'list-append' ? null : files.smallest) ?? files.history]
   return [
     heads[verdictOf(run)],
     reason !== null && `  ${reason}`,
@@ -39,14 +40,14 @@ function linesOf(name: string, run: ProbeRun): readonly (string | false)[] {
     keysLeft !== 0 && `! Keys that begin with ${run.prefix} may be left. Remove them with \`quorate data delete\`.`,
     files.history !== null && `History: ${files.history}`,
     files.smallest !== null && `Smallest failing part: ${files.smallest}`,
-    finding !== null && again !== null && `The same again: ${checkCommandOf(again, finding)}`,
+    finding !== null && again !== null && `The same again: ${checkCommandOf(again, finding, model)}`,
   ]
 }
 
 export function reportOf({ id, name }: ClusterInfo, run: ProbeRun): Outcome {
   const { settings, counts, finding, faults, files, prefix, keysLeft } = run
   return printed(printable(linesOf(name, run).filter((line) => line !== false).join('\n')), EXIT_CODES[verdictOf(run)], {
-    cluster: { id, name }, consistency: settings.consistency, verdict: verdictOf(run), check: finding?.check ?? null, reason: reasonOf(run), cancelled: run.isCancelled, trouble: run.trouble,
+    cluster: { id, name }, consistency: settings.consistency, model: settings.model, verdict: verdictOf(run), check: finding?.check ?? null, reason: reasonOf(run), cancelled: run.isCancelled, trouble: run.trouble,
     startedAtMs: run.startedAtMs, seconds: settings.seconds, clients: settings.clients, operations: counts, faults, weaker: finding?.weaker ?? [], smallest: finding?.smallest ?? [],
     keys: { prefix, left: keysLeft }, files,
   })

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isUnderWay } from '../../../contract/operations'
 import type { probeContract, ProbeRefusal, ProbeRun, ProbeWanted } from '../../../contract/probe'
 import { fail, ok, type Result } from '../../../core/base'
-import { offersLevel } from '../../../core/protocols'
+import { offersLevel, PROTOCOLS } from '../../../core/protocols'
 import type { Handlers } from '../../../wire/handlers'
 import { Run } from './run'
 import type { Target } from './target'
@@ -60,6 +60,8 @@ export class Probes {
     const target = this.options.target(clusterId)
     if (target === null) return fail('not-a-sandbox', 'Quorate does not run this cluster.', 'Probe a cluster that Quorate has created.')
     const { phase, protocol, options, nodes, operation } = target.state()
+    if (settings.model !== 'kv' && PROTOCOLS[protocol].leaderless === true) return fail('needs-agreement', 'Transactions need agreement, which these members do not seek.', 'Probe it with the model kv.')
+    if (settings.model !== 'kv' && settings.consistency !== 'strong') return fail('level-refused', 'Transactions are probed at the level strong.', 'Choose that level, or the model kv.')
     const offered = offersLevel(protocol, settings.consistency, options, nodes.length)
     if (!offered.ok) return offered
     if (phase !== 'running') return fail('not-running', `The cluster is ${phase}.`, 'Probe it once it runs.')

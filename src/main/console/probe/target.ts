@@ -14,7 +14,7 @@ export interface Clients {
 
 export interface Target {
   state(): SandboxState
-  /** Null if no member leads. */
+  /** Null if no member leads. With shards: the leader of any group. */
   leader(): string | null
   startClients(plan: ProbePlan): Promise<Result<Clients>>
   /** Puts a fault in force, and returns the id that undoes it. */

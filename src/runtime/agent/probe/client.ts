@@ -31,6 +31,9 @@ function shownIn(reply: Reply): Shown | null {
   return reply.kind === 'not-found' ? { values: [], context: null } : null
 }
 
+/** Returns the members that hold the key: with shards, those of its group. */
+export const holdersOf = (cluster: OperationClient, { holders }: ProbePlan, key: string): readonly string[] => cluster.shards?.membersOf(key) ?? holders
+
 export class ProbeClient {
   readonly number: number
   private readonly cluster: OperationClient
@@ -53,7 +56,7 @@ export class ProbeClient {
   }
 
   /** Returns null if no answer came. */
-  async get(key: string, member = this.drawMember()): Promise<readonly string[] | null> {
+  async get(key: string, member = this.drawMember(key)): Promise<readonly string[] | null> {
     const { keepsSiblings, patienceMs } = this.plan
     const complete = this.recording.invoke(this.number, 'get', key, null)
     const outcome = await query(this.at(member), { kind: keepsSiblings ? 'versions' : 'get', key }, this.cluster.nowMs() + patienceMs)
@@ -65,7 +68,7 @@ export class ProbeClient {
   }
 
   /** Writes a value that no other request writes. Among siblings it replaces those that this client read last. */
-  async put(key: string, send = (operation: SingleOperation) => this.change(operation, this.drawMember())): Promise<void> {
+  async put(key: string, send = (operation: SingleOperation) => this.change(operation, this.drawMember(key))): Promise<void> {
     const text = `${this.number}-${++this.writes}`
     const [value, { values, context } = { values: [], context: null }] = [Buffer.from(text), this.seen.get(key)]
     const recorded = this.plan.keepsSiblings ? { value: text, replaces: values } : text
@@ -78,7 +81,7 @@ export class ProbeClient {
    * offered to the other members for a while, and then read at the leader of before.
    */
   async challenge(key: string, leader: string): Promise<void> {
-    const others = this.plan.holders.filter((each) => each !== leader)
+    const others = holdersOf(this.cluster, this.plan, key).filter((each) => each !== leader)
     const untilMs = this.cluster.nowMs() + this.plan.patienceMs
     await this.put(key, async (operation) => {
       for (let turn = 0; this.cluster.nowMs() < untilMs; turn++) {
@@ -114,8 +117,8 @@ export class ProbeClient {
   }
 
   /** Now and then it names none: the client library's own choice is tried too. */
-  private drawMember(): string | undefined {
-    const members = this.plan.holders.filter((each) => (this.avoidedUntilMs.get(each) ?? 0) <= this.cluster.nowMs())
+  private drawMember(key: string): string | undefined {
+    const members = holdersOf(this.cluster, this.plan, key).filter((each) => (this.avoidedUntilMs.get(each) ?? 0) <= this.cluster.nowMs())
     return members[randomInt(members.length + 1)]
   }
 

@@ -3,10 +3,11 @@ import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ToAgent } from '../../../contract/agent'
 import { PROBE_LIMITS, type ProbeNews, type ProbePlan } from '../../../contract/probe'
-import type { OperationClient } from '../../client'
+import { transact, type OperationClient } from '../../client'
 import type { ConsoleChannel } from '../console-channel'
-import { ProbeClient } from './client'
+import { holdersOf, ProbeClient } from './client'
 import { findingOf } from './finding'
+import { bank, findingOfModel, listAppend, type Model, type Send } from './models'
 import { Recording } from './record'
 
 const LIMITS = {
@@ -16,7 +17,18 @@ const LIMITS = {
   /** How long the members have to come to the same values, and to remove the keys: after healing, and while somebody else's faults are in force. */
   waitMs: { 'whole': 40_000, 'disturbed': 4_000, 'given-up': 4_000 },
   retryPauseMs: 100,
+  /** A transaction waits this many times as long as a read. */
+  transactionPatience: 3,
+  keysPerRemoval: 200,
 } as const
+
+const MODELS = { 'list-append': listAppend, bank } as const
+
+/** `judge` blocks for a while. */
+interface Tried {
+  readonly keysLeft: number
+  readonly judge: () => ReturnType<typeof findingOf>
+}
 
 type Ending = Extract<ToAgent, { kind: 'end-probe' }>['cluster']
 
@@ -61,73 +73,112 @@ export class Prober {
   }
 
   private async run(): Promise<void> {
-    const { cluster, plan, recording } = this
     const timer = setInterval(() => this.tellProgress(), LIMITS.tellEveryMs)
     this.tellProgress()
-    // In the end every member is read, by two clients at least.
-    const clients = Array.from({ length: Math.max(plan.settings.clients, plan.holders.length, 2) }, (_, number) => new ProbeClient(number, cluster, plan, recording))
-    await Promise.all(clients.slice(0, plan.settings.clients).map((client) => this.load(client)))
-    const touched = recording.history().operations.flatMap(({ f, outcome, key }) => (f === 'put' && outcome !== 'fail' && typeof key === 'string' ? [key] : []))
-    const keys = [...new Set(touched)]
-    const silent = await this.settle(clients, keys)
-    const keysLeft = await this.removeKeys(keys)
+    const { model } = this.plan.settings
+    const { keysLeft, judge } = await (model === 'kv' ? this.tryKeys() : this.tryTransactions(MODELS[model]))
     clearInterval(timer)
-    cluster.close()
+    await this.cluster.shards?.settle()
+    this.cluster.close()
     this.tellProgress()
     this.tell({ kind: 'cleared', keysLeft })
     if (this.isGivenUp()) return
     // Judging blocks this process.
     await new Promise<void>((flushed) => this.channel.flush(flushed))
-    const { finding, smallest } = findingOf(recording, plan, this.ending === 'whole' ? silent : [])
-    this.tellLines('smallest', recording.linesOf(smallest))
+    const { finding, smallest } = judge()
+    this.tellLines('smallest', this.recording.linesOf(smallest))
     this.tell({ kind: 'judged', finding })
   }
 
-  private async load(client: ProbeClient): Promise<void> {
-    const { prefix, settings: { consistency, seconds, clients, ratePerSecond } } = this.plan
+  private async tryKeys(): Promise<Tried> {
+    const { cluster, plan, recording } = this
+    // In the end every member is read, by two clients at least.
+    const clients = Array.from({ length: Math.max(plan.settings.clients, plan.holders.length, 2) }, (_, number) => new ProbeClient(number, cluster, plan, recording))
+    await Promise.all(clients.slice(0, plan.settings.clients).map((client) => this.load(client.number, (nowMs, isFirst) => this.askKey(client, nowMs, isFirst))))
+    const touched = recording.history().operations.flatMap(({ f, outcome, key }) => (f === 'put' && outcome !== 'fail' && typeof key === 'string' ? [key] : []))
+    const keys = [...new Set(touched)]
+    const silent = await this.settle(clients, keys)
+    return { keysLeft: await this.removeKeys(keys), judge: () => findingOf(recording, plan, this.ending === 'whole' ? silent : []) }
+  }
+
+  private async tryTransactions(modelOf: (plan: ProbePlan, send: Send, recording: Recording) => Model): Promise<Tried> {
+    const { cluster, plan, recording } = this
+    const send: Send = (parts) => transact(cluster, { expect: [], read: [], write: [], ...parts }, cluster.nowMs() + LIMITS.transactionPatience * plan.patienceMs)
+    const model = modelOf(plan, send, recording)
+    let isPrepared = false
+    while (this.isLoading && !(isPrepared = await model.prepare())) await sleep(LIMITS.retryPauseMs)
+    await Promise.all(Array.from({ length: plan.settings.clients }, (_, client) => this.load(client, () => model.step(client).then(() => 1))))
+    const isRead = isPrepared && !this.isGivenUp() && await this.persist(() => model.readAll())
+    const left = [...model.keys()]
+    await this.persist(async () => {
+      while (left.length > 0 && (await send({ write: left.slice(-LIMITS.keysPerRemoval).map((key) => ({ kind: 'delete', key })) })).kind === 'committed') left.splice(-LIMITS.keysPerRemoval)
+      return left.length === 0
+    })
+    return { keysLeft: left.length, judge: () => findingOfModel(model, recording.history(), isRead || this.ending !== 'whole') }
+  }
+
+  /** Tries again until it succeeds, or the members have had their time. */
+  private async persist(attempt: () => Promise<boolean>): Promise<boolean> {
+    const sinceMs = this.elapsedMs()
+    while (!(await attempt())) {
+      if (this.elapsedMs() - sinceMs > LIMITS.waitMs[this.ending]) return false
+      await sleep(LIMITS.retryPauseMs)
+    }
+    return true
+  }
+
+  /** Calls `step` at the rate of one client. `step` returns how many requests it has made. */
+  private async load(client: number, step: (nowMs: number, isFirst: boolean) => Promise<number>): Promise<void> {
+    const { seconds, clients, ratePerSecond } = this.plan.settings
     const everyMs = 1_000 * clients / Math.min(ratePerSecond, PROBE_LIMITS.requestsMax / seconds)
-    const keyEveryMs = Math.max(LIMITS.keyEveryMs, seconds * 1_000 / LIMITS.keysMax)
-    // Some clients seldom write: they go on reading while the others wait for a leader.
-    const writeShare = client.number % 4 === 3 ? 0.05 : 0.45
-    const challenges = consistency === 'strong' && client.number % 4 === 2
-    for (let dueMs = everyMs * client.number / clients; this.isLoading;) {
+    for (let dueMs = everyMs * client / clients; this.isLoading;) {
       const nowMs = this.elapsedMs()
       if (nowMs < dueMs) {
         await sleep(Math.min(dueMs - nowMs, LIMITS.retryPauseMs))
         continue
       }
-      const key = `${prefix}k${Math.floor(nowMs / keyEveryMs) + randomInt(LIMITS.keysAtOnce)}`
-      const writes = dueMs === 0 || Math.random() < writeShare
-      const leader = challenges ? this.cluster.leader() : null
-      if (leader === null) await (writes ? client.put(key) : client.get(key))
-      else await client.challenge(key, leader)
-      dueMs = this.elapsedMs() < seconds * 1_000 ? Math.max(dueMs + everyMs * (leader === null ? 1 : 2), nowMs) : Infinity
+      const requests = await step(nowMs, dueMs === 0)
+      dueMs = this.elapsedMs() < seconds * 1_000 ? Math.max(dueMs + everyMs * requests, nowMs) : Infinity
     }
+  }
+
+  private async askKey(client: ProbeClient, nowMs: number, isFirst: boolean): Promise<number> {
+    const { prefix, settings: { consistency, seconds } } = this.plan
+    const keyEveryMs = Math.max(LIMITS.keyEveryMs, seconds * 1_000 / LIMITS.keysMax)
+    const key = `${prefix}k${Math.floor(nowMs / keyEveryMs) + randomInt(LIMITS.keysAtOnce)}`
+    // Some clients seldom write: they go on reading while the others wait for a leader.
+    const writes = isFirst || Math.random() < (client.number % 4 === 3 ? 0.05 : 0.45)
+    const leader = consistency === 'strong' && client.number % 4 === 2 ? this.cluster.leader(key) : null
+    if (leader === null) await (writes ? client.put(key) : client.get(key))
+    else await client.challenge(key, leader)
+    return leader === null ? 1 : 2
   }
 
   /** Every client reads every key at a member of its own, until all read the same or the time is up. Returns the members that gave no answer by then. */
   private async settle(clients: readonly ProbeClient[], keys: readonly string[]): Promise<readonly string[]> {
     const { holders, keepsSiblings } = this.plan
     const sinceMs = this.elapsedMs()
-    let members = holders
+    const silent = new Set<string>()
     const readsAlike = async (key: string): Promise<boolean> => {
-      while (members.length > 0 && !this.isGivenUp()) {
+      while (!this.isGivenUp()) {
+        const members = holdersOf(this.cluster, this.plan, key).filter((each) => !silent.has(each))
+        if (members.length === 0) break
         const isLastRound = this.elapsedMs() - sinceMs > LIMITS.waitMs[this.ending]
         const read = await Promise.all(clients.map((client) => client.get(key, members[client.number % members.length])))
         if (read.every((values) => values !== null && values.join() === read[0]?.join())) return true
         if (!isLastRound) await sleep(LIMITS.retryPauseMs)
         else if (!read.includes(null)) return false
-        else members = members.filter((_, at, { length }) => read.every((values, client) => values !== null || client % length !== at))
+        else for (const [at, member] of members.entries()) if (read.some((values, client) => values === null && client % members.length === at)) silent.add(member)
       }
       return false
     }
     for (const key of keys) {
       const isAlike = await readsAlike(key)
       // Members that are kept apart owe no convergence, and a silent one may hold a sibling.
-      const isFinal = members.length === holders.length ? isAlike || this.ending === 'whole' : isAlike && !keepsSiblings
+      const isFinal = silent.size === 0 ? isAlike || this.ending === 'whole' : isAlike && !keepsSiblings
       if (!isFinal) this.recording.leaveOpen(clients.length, key, keepsSiblings)
     }
-    return holders.filter((each) => !members.includes(each))
+    return holders.filter((each) => silent.has(each))
   }
 
   /** Returns how many keys may be left. Without a leader each member is asked, since it removes only the versions that it holds. */

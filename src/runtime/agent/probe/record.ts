@@ -21,7 +21,7 @@ export class Recording {
   }
 
   /** Call it before the request leaves, and what it returns after the answer has come. */
-  invoke(process: number, f: 'get' | 'put', key: string, input: Value): (type: keyof typeof COUNTED, value: Value, by: readonly string[]) => void {
+  invoke(process: number, f: string, key: string | null, input: Value): (type: keyof typeof COUNTED, value: Value, by: readonly string[]) => void {
     const index = this.recorder.size
     const write = (type: string, value: Value, by: readonly string[]): number => {
       const time = Math.round(this.elapsedMs() * NS_PER_MS)

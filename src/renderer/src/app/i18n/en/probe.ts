@@ -19,7 +19,13 @@ export default {
       'read-your-writes': 'read your writes',
       eventual: 'eventual',
     },
+    models: {
+      'list-append': 'list-append',
+      bank: 'bank',
+    },
     means: {
+      'list-append': 'Transactions take effect one after the other, in the order of time.',
+      bank: 'Transfers never change the sum of all accounts.',
       strong: 'Every read shows the newest write.',
       causal: 'Nobody sees an effect without its cause.',
       'read-your-writes': 'A client sees what it has written.',

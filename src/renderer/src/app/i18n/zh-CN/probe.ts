@@ -22,7 +22,13 @@ export default {
       'read-your-writes': '读己之写',
       eventual: '最终一致',
     },
+    models: {
+      'list-append': '列表追加',
+      bank: '银行转账',
+    },
     means: {
+      'list-append': '事务按时间先后逐个生效。',
+      bank: '转账不会改变所有账户的总额。',
       strong: '每次读取都看到最新的写入。',
       causal: '任何人都不会只见其果、不见其因。',
       'read-your-writes': '客户端能看到自己的写入。',

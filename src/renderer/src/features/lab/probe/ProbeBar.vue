@@ -3,7 +3,7 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Play, X } from 'lucide-vue-next'
-import { PROBE_FAULTS } from '../../../../../contract/probe'
+import { PROBE_FAULTS, PROBE_MODELS } from '../../../../../contract/probe'
 import { LEVELS } from '../../../../../core/machine'
 import { Button, ConfirmDialog, Select } from '../../../ui'
 import type { Probe } from './useProbe'
@@ -15,7 +15,13 @@ const isAsking = ref(false)
 const choices = <Value,>(usual: readonly Value[], chosen: Value, textOf: (value: Value) => string) => [...new Set([...usual, chosen])].map((value) => ({ value, text: textOf(value) }))
 const kindsIn = (joined: string) => PROBE_FAULTS.filter((kind) => joined.includes(kind))
 const faultsText = (joined: string): string => (joined === PROBE_FAULTS.join() ? t('probe.kinds.all') : kindsIn(joined).map((kind) => t(`probe.kinds.${kind}`)).join(' + ') || t('probe.kinds.none'))
-const levels = computed(() => LEVELS.map((value) => ({ value, text: t(`probe.levels.${value}`), disabled: !props.probe.offered.includes(value) })))
+/** Single keys at each level, then the models of transactions. */
+const promises = computed(() => [
+  ...LEVELS.map((value) => ({ value, text: t(`probe.levels.${value}`), disabled: !props.probe.offered.includes(value) })),
+  ...PROBE_MODELS.filter((value) => value !== 'kv').map((value) => ({ value, text: t(`probe.models.${value}`), disabled: !props.probe.hasTransactions })),
+])
+const promise = computed(() => (props.probe.settings.model === 'kv' ? props.probe.settings.consistency : props.probe.settings.model))
+const choose = (chosen: string): void => props.probe.choose({ consistency: LEVELS.find((each) => each === chosen) ?? 'strong', model: PROBE_MODELS.find((each) => each === chosen) ?? 'kv' })
 const clients = computed(() => choices([2, 4, 8, 16, 32], props.probe.settings.clients, String))
 const seconds = computed(() => choices([5, 10, 20, 60, 300], props.probe.settings.seconds, (n) => t('probe.seconds', { n })))
 const faults = computed(() => choices(['partition,kill', ...PROBE_FAULTS, PROBE_FAULTS.join(), ''], props.probe.settings.faults.join(), faultsText))
@@ -29,7 +35,7 @@ function press(isConfirmed: boolean): void {
 </script>
 
 <template>
-  <label>{{ t('probe.promise') }}<Select :model-value="probe.settings.consistency" :options="levels" :disabled="probe.isRunning" @update:model-value="probe.choose({ consistency: $event })" /></label>
+  <label>{{ t('probe.promise') }}<Select :model-value="promise" :options="promises" :disabled="probe.isRunning" @update:model-value="choose" /></label>
   <label>{{ t('probe.clients') }}<Select :model-value="probe.settings.clients" :options="clients" :disabled="probe.isRunning" @update:model-value="probe.choose({ clients: $event })" /></label>
   <label>{{ t('probe.for') }}<Select :model-value="probe.settings.seconds" :options="seconds" :disabled="probe.isRunning" @update:model-value="probe.choose({ seconds: $event })" /></label>
   <label>{{ t('probe.faults') }}<Select :model-value="probe.settings.faults.join()" :options="faults" :disabled="probe.isRunning" @update:model-value="probe.choose({ faults: kindsIn($event) })" /></label>

@@ -30,11 +30,13 @@ const note = computed(() => {
   const areUndone = done.value && faults.length > 0 && faults.every(({ untilMs }) => untilMs !== null)
   return [t('probe.counted', { n: format.value.number(ok + failed + unknown), open: format.value.number(failed + unknown) }), t('probe.made', faults.length), ...(areUndone ? [t('probe.undone')] : [])].join(' · ')
 })
-const promises = computed(() => LEVELS.map((level) => {
+const promises = computed(() => LEVELS.filter((level) => settings.value.model === 'kv' || level === 'strong').map((level) => {
   const verdict = done.value && (level === settings.value.consistency ? verdictOf(done.value) : done.value.finding?.weaker.find((each) => each.level === level)?.verdict ?? null)
-  return { level, verdict, word: t(`probe.verdicts.${verdict ?? (props.probe.offered.includes(level) ? 'untried' : 'refused')}`) }
+  const { model } = settings.value
+  const [name, means] = model === 'kv' ? [`probe.levels.${level}`, `probe.means.${level}`] : [`probe.models.${model}`, `probe.means.${model}`]
+  return { level, verdict, name: t(name), means: t(means), word: t(`probe.verdicts.${verdict ?? (props.probe.offered.includes(level) ? 'untried' : 'refused')}`) }
 }))
-const command = computed(() => (done.value?.finding && done.value.files.history ? checkCommandOf(done.value.files.history, done.value.finding) : null))
+const command = computed(() => (done.value?.finding && done.value.files.history ? checkCommandOf(done.value.files.history, done.value.finding, done.value.settings.model) : null))
 </script>
 
 <template>
@@ -55,8 +57,8 @@ const command = computed(() => (done.value?.finding && done.value.files.history 
     <div class="side" tabindex="0">
       <Panel :heading="t('probe.each')" flush>
         <ul>
-          <li v-for="{ level, verdict, word } of promises" :key="level">
-            <b>{{ t(`probe.levels.${level}`) }}</b><span class="word" :class="verdict"><VerdictMark v-if="verdict" :verdict="verdict" />{{ word }}</span><small>{{ t(`probe.means.${level}`) }}</small>
+          <li v-for="{ level, verdict, name, means, word } of promises" :key="level">
+            <b>{{ name }}</b><span class="word" :class="verdict"><VerdictMark v-if="verdict" :verdict="verdict" />{{ word }}</span><small>{{ means }}</small>
           </li>
         </ul>
       </Panel>

@@ -19,7 +19,8 @@ const verdict = computed(() => verdictOf(props.run))
 const requests = computed(() => (verdict.value === 'broken' ? props.run.finding?.smallest : props.run.finding?.sample) ?? [])
 const wrong = computed(() => requests.value.find(({ isWrong }) => isWrong))
 const words = computed(() => {
-  const { settings: { consistency }, counts, isCancelled, finding, faults } = props.run
+  const { settings, counts, isCancelled, finding, faults } = props.run
+  const consistency = settings.model === 'kv' ? settings.consistency : settings.model
   if (verdict.value === 'kept') return [t('probe.allFit', { n: format.value.number(counts.ok) }), t(`probe.means.${consistency}`)]
   if (verdict.value === 'undecided') {
     const why = isCancelled ? 'cancelled' : finding === null ? 'early' : counts.ok === 0 ? 'silent' : 'open'
@@ -44,7 +45,7 @@ async function save(): Promise<void> {
 
 <template>
   <Panel
-    class="verdict" :class="verdict" :heading="t(`probe.heading.${verdict}`, { level: t(`probe.levels.${run.settings.consistency}`) })"
+    class="verdict" :class="verdict" :heading="t(`probe.heading.${verdict}`, { level: run.settings.model === 'kv' ? t(`probe.levels.${run.settings.consistency}`) : t(`probe.models.${run.settings.model}`) })"
     :note="requests.length ? t(verdict === 'broken' ? 'probe.smallest' : 'probe.sample') : ''"
   >
     <template v-if="wrong" #tools>

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import { PROBE_DEFAULTS, type ProbeRun, type ProbeSettings } from '../../../../../contract/probe'
 import type { SandboxState } from '../../../../../contract/sandbox'
 import { LEVELS } from '../../../../../core/machine'
-import { levelsOf } from '../../../../../core/protocols'
+import { levelsOf, PROTOCOLS } from '../../../../../core/protocols'
 import { useConsole, useStream, useToasts } from '../../../composables'
 
 export type Probe = ReturnType<typeof useProbe>
@@ -23,7 +23,7 @@ export function useProbe(clusterId: string, state: Readonly<Ref<SandboxState | n
   const offered = computed(() => (state.value ? levelsOf(state.value.protocol, state.value.options, state.value.nodes.length) : LEVELS))
   watchEffect(() => {
     const [strongest] = offered.value
-    if (strongest && !offered.value.includes(settings.value.consistency)) choose({ consistency: strongest })
+    if (strongest && !offered.value.includes(settings.value.consistency)) choose({ consistency: strongest, model: 'kv' })
   })
 
   async function start(isConfirmed: boolean): Promise<void> {
@@ -33,6 +33,7 @@ export function useProbe(clusterId: string, state: Readonly<Ref<SandboxState | n
   }
   return reactive({
     run, settings, offered, choose, start,
+    hasTransactions: computed(() => offered.value.includes('strong') && (!state.value || PROTOCOLS[state.value.protocol].leaderless !== true)),
     hosts: computed(() => [...new Set(state.value?.nodes.flatMap(({ host }) => host ?? []))]),
     isRunning: computed(() => run.value !== null && run.value.phase !== 'done'),
     cancel: () => void client.call('probe.cancel', { clusterId }),
