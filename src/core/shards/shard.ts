@@ -147,7 +147,6 @@ export class ShardMachine extends ReplicatedMachine<Shard> {
   }
 
   describe(): Pick<ShardObservation, 'slots' | 'keys' | 'bytes'> {
-    const sizes = this.sizes()
-    return { slots: this.extension.ownership.slots, keys: sizes.reduce((sum, { keys }) => sum + keys, 0), bytes: sizes.reduce((sum, { bytes }) => sum + bytes, 0) }
+    return this.extension.ownership.describe()
   }
 }

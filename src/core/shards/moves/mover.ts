@@ -14,7 +14,7 @@ export const MOVE_LIMITS = {
   pageDelayMs: 80,
   /** The source freezes after a round of changes that is at most this large. */
   fewBytes: 128 * 1024,
-  /** The move is taken back after so many rounds in a row of which none was the smallest so far. */
+  /** The move is taken back after so many rounds in a row of which none was the smallest so far. One that has grown far above `fewBytes` counts twice. */
   stalledRoundsMax: 6,
   /** How long the slots stay closed to new transactions at first. The time doubles with each attempt. */
   closedMsMin: 100,
@@ -184,16 +184,17 @@ export class Mover {
   /** Copies until few changes are left. A round ends with the last change that was noted when it began. */
   * #catchUp(): Procedure<Ending | 'open'> {
     let round = { until: -1, bytes: 0 }
-    let [smallestBytes, stalledRounds] = [Infinity, 0]
+    let [smallestBytes, lastBytes, stalledRounds] = [Infinity, Infinity, 0]
     for (;;) {
-      const page = yield* this.#copyPage(this.#limits.pageBytesMin * 2 ** stalledRounds)
+      const page = yield* this.#copyPage(this.#isFrozen || stalledRounds > 0)
       if (page === null || typeof page === 'string') return page
       round.bytes += bytesOf(page)
       if (page.isLast) this.#isFrozen = page.total !== null
       if (this.#isFrozen || page.to.slot < SLOTS || (!page.isLast && changeAt(page.to) < round.until)) continue
       if (page.isLast && round.bytes <= this.#limits.fewBytes) return 'open'
       if (round.until >= 0) {
-        stalledRounds = round.bytes < smallestBytes ? 0 : stalledRounds + 1
+        stalledRounds = round.bytes < smallestBytes ? 0 : stalledRounds + (round.bytes > Math.max(lastBytes, 4 * this.#limits.fewBytes) ? 2 : 1)
+        lastBytes = round.bytes
         smallestBytes = Math.min(smallestBytes, round.bytes)
         if (stalledRounds >= this.#limits.stalledRoundsMax) return 'too-fast'
       }
@@ -201,14 +202,13 @@ export class Mover {
     }
   }
 
-  * #copyPage(bytesMin: number): Procedure<Page | Ending> {
+  * #copyPage(isUrgent: boolean): Procedure<Page | Ending> {
     const { id, from, to } = this.move
     const { pageBytesMin, pageBytesMax, pageDelayMs, spaceCheckBytes } = this.#limits
     const copy = this.#copy
     if (this.#state !== 'moving' || copy === null) return null
     if (this.#uncheckedBytes >= spaceCheckBytes && !(yield* this.#hasSpace())) return 'no-space'
-    const bytesMax = this.#isFrozen ? pageBytesMax : Math.min(Math.max(this.#pageBytes, bytesMin), pageBytesMax)
-    const page = yield* this.#calls.page(from, { id, cursor: copy.cursor, bytesMax })
+    const page = yield* this.#calls.page(from, { id, cursor: copy.cursor, bytesMax: isUrgent ? pageBytesMax : this.#pageBytes })
     if (page === null) return null
     // The source has lost changes that the target holds: it was forced to go on from an older state.
     if (page.readAt < copy.readAt) return 'group-lost'

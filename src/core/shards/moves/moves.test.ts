@@ -11,6 +11,16 @@ import { needsTending, tendShard } from './tending'
 const value = utf8Encode('v')
 const tend = (story: Story, group: number): readonly unknown[] => story.start(tendShard(story.shard(group), () => story.table))
 
+const tell = (story: Story, request: LedgerRequest): unknown => decodeLedgerReply(story.shard(1).apply(encodeLedgerRequest(request)))
+const commit = (story: Story, id: string): unknown => tell(story, { kind: 'decide', id, outcome: 'commit' })
+
+/** Returns the id of a transaction that holds the key, if the source lets it. */
+function prepare(story: Story, key: string, nonce: number): string {
+  const { id } = tell(story, { kind: 'begin', key: story.keys[4] ?? '', groups: [1, 2], nonce, floor: 0 }) as { id: string }
+  tell(story, { kind: 'prepare', id, groups: [1, 2], part: { expect: [], read: [], write: [{ kind: 'put', key, value }] } })
+  return id
+}
+
 describe('a move', () => {
   it('fills a new group with its share, and the undo ends that group', () => {
     const cluster = new MemoryCluster(3)
@@ -97,21 +107,26 @@ describe('a move', () => {
 
   it('waits for a transaction in doubt and says so, and other transactions may run meanwhile', () => {
     const story = new Story()
-    const send = (request: LedgerRequest): unknown => decodeLedgerReply(story.shard(1).apply(encodeLedgerRequest(request)))
-    const prepare = (key: string, nonce: number): string => {
-      const { id } = send({ kind: 'begin', key, groups: [1, 2], nonce, floor: 0 }) as { id: string }
-      send({ kind: 'prepare', id, groups: [1, 2], part: { expect: [], read: [], write: [{ kind: 'put', key, value }] } })
-      return id
-    }
     const key = `{${story.key}}held`
-    const id = prepare(key, 1)
+    const id = prepare(story, key, 1)
     story.start(story.plan())
     story.advance(5_000)
     expect([story.progress?.waitsFor, story.query(1, { kind: 'get', key })]).toEqual([{ transaction: id }, { kind: 'locked', transaction: id }])
-    const second = prepare(`${key}2`, 2)
-    for (const each of [id, second]) send({ kind: 'decide', id: each, outcome: 'commit' })
+    const second = prepare(story, `${key}2`, 2)
+    for (const each of [id, second]) commit(story, each)
     story.advance(5_000)
     expect([story.outcome, ...[key, `${key}2`].map((each) => story.query(2, { kind: 'get', key: each }).kind)]).toEqual(['done', 'value', 'value'])
+  })
+
+  it.each([30, 250])('gets its turn although transactions of %i ms overlap without end', (ms) => {
+    const story = new Story()
+    const ended = story.start(story.plan())
+    for (let nonce = 1; nonce < 200 && ended.length === 0; nonce++) {
+      const id = prepare(story, `{${story.key}}${nonce}`, nonce)
+      story.reach.after(ms, () => commit(story, id))
+      story.advance(ms / 3)
+    }
+    expect(story.outcome).toBe('done')
   })
 
   it('takes damaged steps without an exception, and its state can still be saved', () => {

@@ -1,6 +1,6 @@
 /** Which slots a group owns, and its part in at most one move. A step that does not fit the state changes nothing. */
 import { ByteWriter, type ByteReader } from '../../base'
-import type { SlotRanges } from '../../observation'
+import type { ShardObservation, SlotRanges } from '../../observation'
 import type { Fingerprint, Reply } from '../../statemachine'
 import { readChoice, readRanges } from '../codes'
 import { rangesOf, SLOTS, slotsIn } from '../slots'
@@ -46,6 +46,11 @@ export class Ownership {
 
   get holdsForeignKeys(): boolean {
     return this.#holdings.find((slot) => !this.owns(slot)) !== null
+  }
+
+  describe(): Pick<ShardObservation, 'slots' | 'keys' | 'bytes'> {
+    const { count, bytes } = this.#holdings.total(this.#owned)
+    return { slots: this.#ranges, keys: count, bytes }
   }
 
   owns(slot: number): boolean {

@@ -44,7 +44,7 @@ export class Story extends MemoryCluster {
     const [owner, second] = this.owners(operation.key)
     assert(second === undefined, 'a slot has at most one owner')
     if (owner === undefined) return
-    const clientId = (++this.#writes).toString(16).padStart(16, 'f')
+    const clientId = (++this.#writes).toString().padStart(16, 'f')
     same(this.operate(owner, operation, clientId), decodeReply(this.#truth.apply(encodeCommand({ kind: 'once', clientId, after: 0, operation }))), operation.kind)
   }
 
