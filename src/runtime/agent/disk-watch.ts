@@ -2,6 +2,16 @@ import fs from 'node:fs'
 import type { Alarm } from '../../core/observation'
 import { AGENT_PROCESS_LIMITS } from './limits'
 
+/** Null if the system does not tell. */
+export function freeBytesIn(directory: string): number | null {
+  try {
+    const { bavail, bsize } = fs.statfsSync(directory)
+    return Math.min(bavail * bsize, Number.MAX_SAFE_INTEGER)
+  } catch {
+    return null
+  }
+}
+
 /** Looks now and then how much room the log still has; an alarm before the node has to stop. */
 export class DiskWatch {
   private current: readonly Alarm[] = []

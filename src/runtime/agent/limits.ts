@@ -22,6 +22,8 @@ export const AGENT_PROCESS_LIMITS = {
   accusationMs: 15_000,
   /** A frame of a group that does not run here is an alarm for this long. */
   unknownGroupAlarmMs: 60_000,
+  /** A log is created while other groups serve clients, so its first segment is short. It holds the largest record. */
+  firstSegmentBytes: 2 * 1024 * 1024,
   requestsPerClientMax: 16_384,
   /** How often whoever leads looks for sessions that nobody used for their time to live. */
   sessionSweepMs: 5_000,

@@ -7,9 +7,14 @@ import { openWal } from '../disk'
 import type { RecoveredRecord } from '../ports'
 import type { OpenedWal, OpenFailureCode } from '../wal'
 import { GROUP } from './groups'
+import { ShardLogs } from './shard-logs'
 
-/** By the number of the group. */
-export type Logs = ReadonlyMap<number, OpenedWal>
+export interface Logs {
+  /** The logs that every start has, by the number of their group. */
+  readonly fixed: ReadonlyMap<number, OpenedWal>
+  /** Null unless the cluster is sharded. */
+  readonly shards: ShardLogs | null
+}
 
 /** The log of the data lies in the node's folder itself. Another identity keeps one log from passing for the other. */
 function placesOf({ protocol, directory, clusterId, nodeId, members }: NodeStart) {
@@ -28,19 +33,25 @@ export async function openLogs(start: NodeStart, nowMs: () => number, tellProgre
     toldAtMs = nowMs()
     tellProgress()
   }
-  const logs = new Map<number, OpenedWal>()
-  for (const { group, ...place } of placesOf(start)) {
-    // Nothing is written before all logs exist.
-    const hasLived = start.hasLived || [...logs.values()].some(({ recoveredRecords }) => recoveredRecords > 0)
-    const opened = await openWal({ ...place, hasLived, nowMs, onProgress })
-    if (!opened.ok) return closeLogs(logs.values()).then(() => opened)
-    logs.set(group, { ...opened.value, recovered: telling(opened.value.recovered, onProgress) })
+  const fixed = new Map<number, OpenedWal>()
+  const open = async (options: Omit<Parameters<typeof openWal>[0], 'nowMs'>): Promise<Result<OpenedWal, OpenFailureCode>> => {
+    const opened = await openWal({ ...options, nowMs, onProgress })
+    return opened.ok ? ok({ ...opened.value, recovered: telling(opened.value.recovered, onProgress) }) : opened
   }
-  return ok(logs)
+  // Nothing is written before all logs exist.
+  const hasLived = (): boolean => start.hasLived || [...fixed.values()].some(({ recoveredRecords }) => recoveredRecords > 0)
+  for (const { group, ...place } of placesOf(start)) {
+    const opened = await open({ ...place, hasLived: hasLived() })
+    if (!opened.ok) return closeLogs({ fixed, shards: null }).then(() => opened)
+    fixed.set(group, opened.value)
+  }
+  const logs = { fixed, shards: start.shards ? new ShardLogs(start, open) : null }
+  const found = await logs.shards?.openFound(hasLived()) ?? ok()
+  return found.ok ? ok(logs) : closeLogs(logs).then(() => found)
 }
 
-export async function closeLogs(logs: Iterable<Pick<OpenedWal, 'wal'>>): Promise<void> {
-  await Promise.all([...logs].map(({ wal }) => new Promise<void>((resolve) => { wal.close(resolve) })))
+export async function closeLogs({ fixed, shards }: Logs): Promise<void> {
+  await Promise.all([shards?.closeAll(), ...[...fixed.values()].map(({ wal }) => new Promise<void>((resolve) => { wal.close(resolve) }))])
 }
 
 function* telling(records: Iterable<RecoveredRecord>, onProgress: () => void): Generator<RecoveredRecord> {

@@ -1,7 +1,7 @@
 /** The entry of a node process. The first message decides whether it is a node, a load generator or the clients of a probe. */
 import { AssertionError, unreachable, type Failure } from '../../core/base'
 import type { ControlOutcome } from '../../core/machine'
-import { parseToAgent, type AgentFailureCode, type Behaviour, type GroupControl, type LinkRule, type LoadStart, type NodeStart, type PeerAddress, type ProbeStart, type ToAgent } from '../../contract/agent'
+import { parseToAgent, type AgentFailureCode, type Behaviour, type GroupControl, type GroupRecoveries, type LinkRule, type LoadStart, type NodeStart, type PeerAddress, type ProbeStart, type ToAgent } from '../../contract/agent'
 import { connectCluster } from '../client'
 import { commandSigner, readPrivateKey } from '../signer'
 import { readCredentials } from '../trust'
@@ -21,7 +21,8 @@ let role: Role = { kind: 'none' }
 let rules: readonly LinkRule[] = []
 let behaviour: Behaviour = 'honest'
 let addresses: readonly PeerAddress[] | null = null
-let recoveries = 0
+/** How many forced recoveries each group has had. */
+const recoveries = new Map<number, number>()
 let ending = false
 let stopAsked = false
 
@@ -75,7 +76,7 @@ function receive(message: ToAgent): void {
       return
     case 'members':
       addresses = message.members
-      recoveries = Math.max(recoveries, message.recoveries ?? 0)
+      noteRecoveries(message.recoveries, message.groupRecoveries)
       if (role.kind === 'node') role.node.setAddresses(addresses)
       else if (role.kind === 'load') role.load.setMembers(addresses)
       return
@@ -95,6 +96,10 @@ function receive(message: ToAgent): void {
   }
 }
 
+function noteRecoveries(ofGroupZero = 0, ofOthers: GroupRecoveries = []): void {
+  for (const { group, count } of [{ group: 0, count: ofGroupZero }, ...ofOthers]) recoveries.set(group, Math.max(count, recoveries.get(group) ?? 0))
+}
+
 function askNode(id: number, request: GroupControl): void {
   const answer = (outcome: ControlOutcome): void => { channel.send({ kind: 'control-outcome', id, outcome }) }
   if (role.kind === 'node') role.node.control(request, answer)
@@ -104,8 +109,8 @@ function askNode(id: number, request: GroupControl): void {
 function startAsNode(start: NodeStart): void {
   clearTimeout(patience)
   role = { kind: 'starting' }
-  recoveries = start.recoveries ?? 0
-  startNode(start, rules, { send: channel.send, onFailed: failed, recoveries: () => recoveries }).then((started) => {
+  noteRecoveries(start.recoveries, start.shards?.recoveries)
+  startNode(start, rules, { send: channel.send, onFailed: failed, recoveries: (group) => recoveries.get(group) ?? 0 }).then((started) => {
     if (!started.ok) { failed(started.error); return }
     const node = started.value
     role = { kind: 'node', node }

@@ -1,20 +1,21 @@
 /** One node: logs, transport, groups and state machine put together. */
-import { fail, ok, type Failure, type Result } from '../../core/base'
+import { fail, ok, present, type Failure, type Result } from '../../core/base'
 import { lineageOf, type ControlOutcome, type MachineEvent } from '../../core/machine'
 import type { Alarm } from '../../core/observation'
 import { PROTOCOLS } from '../../core/protocols'
-import { openSessions, ReplicatedMachine, Revocable, type StateMachine } from '../../core/statemachine'
+import { CONFIGURATION_GROUP, isForMembersOnly } from '../../core/shards'
+import { ReplicatedMachine, Revocable, type StateMachine } from '../../core/statemachine'
+import { SHARDED_PROTOCOL } from '../../core/wire'
 import { type AgentFailureCode, type Behaviour, type FromAgent, type GroupControl, type LinkRule, type NodeStart, type PeerAddress } from '../../contract/agent'
-import { Rest, type Driver, type DriverOptions } from '../driver'
+import { Rest, type DriverOptions } from '../driver'
 import type { Log } from '../ports'
-import { ownCommand } from '../signer'
-import { TcpTransport } from '../tcp'
+import { TcpTransport, type TcpOptions } from '../tcp'
 import { readCredentials, type Credentials } from '../trust'
 import type { OpenFailureCode } from '../wal'
 import { Accusations } from './accusations'
 import { allAddresses } from './addresses'
 import { DiskWatch } from './disk-watch'
-import { GROUP, Groups, REST_FRAMES } from './groups'
+import { GROUP, Groups, REST_FRAMES, type NodeGroups } from './groups'
 import { toldBy } from './lies'
 import { AGENT_PROCESS_LIMITS } from './limits'
 import { closeLogs, openLogs, type Logs } from './logs'
@@ -22,7 +23,7 @@ import { Observer } from './observe'
 import { openGroups } from './open-groups'
 import { protocolOf, type ChosenProtocol } from './protocol'
 import { serveClient, turnAway } from './requests'
-import { SessionExpiry } from './session-expiry'
+import { ShardedGroups, type ShardedParts } from './sharded'
 import { SignedCommands } from './signed-commands'
 import { createTicker, type Ticker } from './ticker'
 import { VitalsMeter } from './vitals'
@@ -46,8 +47,8 @@ export interface RunningNode {
 
 export interface NodeHost {
   readonly send: (message: FromAgent) => void
-  /** How many forced recoveries the group has had, as the console last said. */
-  readonly recoveries: () => number
+  /** How many forced recoveries a group has had, as the console last said. */
+  readonly recoveries: (group: number) => number
   /** The node cannot go on. */
   readonly onFailed: (failure: Failure<AgentFailureCode>) => void
 }
@@ -67,24 +68,23 @@ export async function startNode(start: NodeStart, rules: readonly LinkRule[], ho
   if (!opened.ok) return { ok: false, error: agentFailure(opened.error, (message) => `The node did not start: ${message}`) }
   const logs = opened.value
   const log = (level: 'info' | 'warn' | 'error') => (text: string): void => { host.send({ kind: 'log', level, text }) }
-  if ([...logs.values()].some(({ tornBytes }) => tornBytes > 0)) log('info')('The last write of the log had not been finished when the node ended; it was never acknowledged and was removed.')
-  const groups = new Groups(nowMs)
-  const refused = async (error: Failure<AgentFailureCode>): Promise<Result<RunningNode, AgentFailureCode>> => {
+  if ([...logs.fixed.values()].some(({ tornBytes }) => tornBytes > 0)) log('info')('The last write of the log had not been finished when the node ended; it was never acknowledged and was removed.')
+  const refused = async (error: Failure<AgentFailureCode>, groups?: NodeGroups): Promise<Result<RunningNode, AgentFailureCode>> => {
     // A turn may be due.
-    groups.stop()
-    await closeLogs(logs.values())
+    groups?.stop()
+    await closeLogs(logs)
     return { ok: false, error }
   }
   const credentials = credentialsOf(start)
   if (!credentials.ok) return refused(credentials.error)
   const chosen = protocolOf(start)
   if (!chosen.ok) return refused({ ...chosen.error, message: `The node did not start: ${chosen.error.message}` })
-  const node = assemble({ start, credentials: credentials.value, chosen: chosen.value, logs, groups, host, log: { info: log('info'), warn: log('warn'), error: log('error') } })
+  const node = assemble({ start, credentials: credentials.value, chosen: chosen.value, logs, host, log: { info: log('info'), warn: log('warn'), error: log('error') } })
   if (!node.ok) return refused(agentFailure(node.error, (message) => `The node did not start: ${message}`))
   node.value.transport.setRules(rules)
   const listening = await node.value.transport.start()
-  if (!listening.ok) return refused({ ...listening.error, message: `The node did not start: ${listening.error.message}` })
-  return ok(run(start, node.value, listening.value, host.send))
+  if (!listening.ok) return refused({ ...listening.error, message: `The node did not start: ${listening.error.message}` }, node.value.groups)
+  return ok(run(start, node.value, logs, listening.value, host.send))
 }
 
 function credentialsOf({ credentialsFile, nodeId, clusterId }: NodeStart): Result<Credentials, 'bad-start'> {
@@ -99,13 +99,12 @@ interface Parts {
   readonly credentials: Credentials
   readonly chosen: ChosenProtocol
   readonly logs: Logs
-  readonly groups: Groups
   readonly host: NodeHost
   readonly log: Log
 }
 
 interface Assembled {
-  readonly groups: Groups
+  readonly groups: NodeGroups
   readonly ticker: Ticker
   readonly rest: Rest
   readonly transport: TcpTransport
@@ -114,13 +113,13 @@ interface Assembled {
   /** That this node has lost data, where its leader knows it. */
   readonly losses: readonly Alarm[]
   readonly clients: () => number
-  readonly stateMachine: StateMachine
   readonly behave: (behaviour: Behaviour) => void
   readonly setAddresses: (addresses: readonly PeerAddress[]) => void
   readonly recoveredEntries: number
 }
 
-function assemble({ start, credentials, chosen, logs, groups, host, log }: Parts): Result<Assembled, 'corrupt'> {
+function assemble(parts: Parts): Result<Assembled, 'corrupt'> {
+  const { start, credentials, chosen, logs, host, log } = parts
   let clients = 0
   let behaviour: Behaviour = 'honest'
   let told: readonly PeerAddress[] = start.members
@@ -128,22 +127,22 @@ function assemble({ start, credentials, chosen, logs, groups, host, log }: Parts
   const accusations = new Accusations(nowMs, start.proofs)
   const losses: Alarm[] = []
   let peerIds: readonly string[] = []
-  const { ticker, rest } = clockOf(start, groups, () => transport, () => peerIds)
-  const onTime = forInput(start, ticker, () => driver)
+  const { ticker, rest } = clockOf(start, () => groups, () => transport, () => peerIds)
+  const onTime = forInput(start, ticker, () => groups)
   const transport: TcpTransport = new TcpTransport({
-    credentials, protocol: start.protocol, clientsMustKnow: PROTOCOLS[start.protocol].mayLie, listen: start.listen,
+    credentials, ...greetingOf(start), listen: start.listen,
     members: addresses, nowMs, random: Math.random, log,
     onGone: (peerId) => {
       rest.forget(peerId)
       groups.gone(peerId)
     },
-    onFrame: (from, frame, group) => {
+    onFrame: (from, frame, group, isOptional) => {
       onTime()
-      if (group !== REST_FRAMES || !rest.receive(from, frame)) groups.receive(from, frame, group)
+      if (!isOptional || group !== REST_FRAMES || !rest.receive(from, frame)) groups.receive(from, frame, group)
     },
-    onClient: (connection) => (!logs.has(GROUP.data) ? turnAway(connection) : serveClient(connection, {
-      driver: onTime, meter, look: (query) => driver.state.query(query), addressOf: (nodeId) => addresses.find((each) => each.nodeId === nodeId), told: (reply) => toldBy(behaviour, reply),
-      onClients: (change) => { clients += change }, accepts: (command) => chosen.commands?.isSigned(command) ?? true,
+    onClient: (connection) => (!logs.fixed.has(GROUP.data) ? turnAway(connection) : serveClient(connection, {
+      groups: onTime, meter, addressOf: (nodeId) => addresses.find((each) => each.nodeId === nodeId), told: (reply) => toldBy(behaviour, reply),
+      onClients: (change) => { clients += change }, accepts: (command) => (start.shards ? !isForMembersOnly(command) : chosen.commands?.isSigned(command) ?? true),
     })),
   })
   const readdress = (): void => {
@@ -158,13 +157,12 @@ function assemble({ start, credentials, chosen, logs, groups, host, log }: Parts
       if (event.nodeId !== start.nodeId) accusations.add(event.nodeId, event.what, event.proof)
     }
     else if (event.kind === 'members-changed') readdress()
-    else if (event.kind === 'forgot') losses.splice(0, 1, lossOf(event, group))
-    else if (event.kind === 'removed') log.info('This node is no member of its group any more.')
+    else if (event.kind === 'forgot') losses.splice(0, 1, lossOf(event, group, start))
+    else if (event.kind === 'removed' && group === GROUP.data) log.info('This node is no member of its group any more.')
     changed()
   }
-  const stateMachine = stateMachineOf(start, chosen)
-  const opened = openGroups(groups, {
-    start, logs, transport, data: { protocol: chosen.protocol, stateMachine, ...levelsOf(start, host) }, onEvent, onBusy: () => { rest.wake() },
+  const opened = groupsOf(parts, {
+    transport, onEvent, onChanged: changed, onBusy: () => { rest.wake() },
     onStopped: (failure) => {
       groups.stop()
       transport.flush()
@@ -172,11 +170,11 @@ function assemble({ start, credentials, chosen, logs, groups, host, log }: Parts
     },
   })
   if (!opened.ok) return opened
-  const { driver, wal } = groups.main
-  const meter = new VitalsMeter({ wal, certificateEndsAtMs: Date.parse(credentials.certificate.validTo), nowMs })
+  const groups: NodeGroups = opened.value
+  const meter = new VitalsMeter({ wals: () => groups.counted.map(({ wal }) => wal), certificateEndsAtMs: Date.parse(credentials.certificate.validTo), nowMs })
   readdress()
   return ok({
-    groups, ticker, rest, transport, meter, stateMachine, accusations, losses, clients: () => clients, recoveredEntries: driver.status().lastIndex,
+    groups, ticker, rest, transport, meter, accusations, losses, clients: () => clients, recoveredEntries: groups.main.driver.machine.status().lastIndex,
     behave: (next) => {
       behaviour = next
       chosen.behave(next)
@@ -188,12 +186,31 @@ function assemble({ start, credentials, chosen, logs, groups, host, log }: Parts
   })
 }
 
+const greetingOf = ({ protocol, shards }: NodeStart): Pick<TcpOptions, 'protocol' | 'clientsMustKnow'> =>
+  (shards ? { protocol: SHARDED_PROTOCOL, clientsMustKnow: true } : { protocol, clientsMustKnow: PROTOCOLS[protocol].mayLie })
+
+function groupsOf({ start, chosen, logs, host }: Parts, { onChanged, ...wiring }: Required<Pick<ShardedParts, 'transport' | 'onEvent' | 'onChanged' | 'onBusy' | 'onStopped'>>): Result<NodeGroups, 'corrupt'> {
+  if (start.shards && logs.shards) {
+    const configurationLog = present(logs.fixed.get(CONFIGURATION_GROUP), 'every process of a sharded cluster has the log of group 0')
+    return ShardedGroups.open({ ...wiring, start, shards: start.shards, configurationLog, logs: logs.shards, nowMs, recoveries: host.recoveries, onChanged })
+  }
+  const groups = new Groups(nowMs)
+  const opened = openGroups(groups, { ...wiring, start, logs, data: { protocol: chosen.protocol, stateMachine: stateMachineOf(start, chosen), ...levelsOf(start, host) } })
+  if (!opened.ok) groups.stop()
+  return opened.ok ? ok(groups) : opened
+}
+
 /** Clients believe no single member that may lie, so such a member need not know its age. */
 const levelsOf = ({ protocol, clusterId }: NodeStart, { recoveries }: NodeHost): Pick<DriverOptions, 'levels'> =>
-  (PROTOCOLS[protocol].mayLie ? {} : { levels: { lineage: () => lineageOf(clusterId, recoveries()), nowMs } })
+  (PROTOCOLS[protocol].mayLie ? {} : { levels: { lineage: () => lineageOf(clusterId, recoveries(GROUP.data)), nowMs } })
 
-const lossOf = ({ index, lastIndex }: Extract<MachineEvent, { kind: 'forgot' }>, group: number): Alarm => ({
-  code: 'data-lost', text: `Its log${group === GROUP.configuration ? ' of the configuration group' : ''} ended at entry ${lastIndex} although it had acknowledged entry ${index}: its folder is an older copy, or data was lost. Replace this member.`,
+function whoseLog(group: number, isSharded: boolean): string {
+  if (group === (isSharded ? CONFIGURATION_GROUP : GROUP.configuration)) return ' of the configuration group'
+  return isSharded ? ` of group ${group}` : ''
+}
+
+const lossOf = ({ index, lastIndex }: Extract<MachineEvent, { kind: 'forgot' }>, group: number, { shards }: NodeStart): Alarm => ({
+  code: 'data-lost', text: `Its log${whoseLog(group, shards !== undefined)} ended at entry ${lastIndex} although it had acknowledged entry ${index}: its folder is an older copy, or data was lost. Replace this member.`,
 })
 
 function stateMachineOf({ options }: NodeStart, { commands }: ChosenProtocol): StateMachine {
@@ -202,17 +219,17 @@ function stateMachineOf({ options }: NodeStart, { commands }: ChosenProtocol): S
 }
 
 /** The ticks of all groups, which slow down in a rest. */
-function clockOf(start: NodeStart, groups: Groups, transport: () => TcpTransport, peerIds: () => readonly string[]): Pick<Assembled, 'ticker' | 'rest'> {
+function clockOf(start: NodeStart, groups: () => NodeGroups, transport: () => TcpTransport, peerIds: () => readonly string[]): Pick<Assembled, 'ticker' | 'rest'> {
   const ticker = tickerOf(start, () => {
     // Over a link that the Lab disturbs, members could not wake each other in time.
     if (transport().hasRules) rest.wake()
     rest.tick()
-    groups.tick()
+    groups().tick()
   })
   const rest: Rest = new Rest({
     timing: start.timing, nowMs, peerIds,
     send: (to, frame) => { transport().sendOptional(to, REST_FRAMES, frame) },
-    onGone: (peerId) => { groups.gone(peerId) },
+    onGone: (peerId) => { groups().gone(peerId) },
     onChange: () => {
       ticker.setTickMs(rest.tickMs)
       transport().setResting(rest.isResting)
@@ -227,26 +244,23 @@ function tickerOf({ timing, options }: NodeStart, tick: () => void): Ticker {
   return createTicker({ tickMs: timing.tickMs, ticksAtOnceMax: options.reads === 'lease' ? Math.max(ticksAtOnceMaxLeased, timing.electionTicks) : ticksAtOnceMax, nowMs, tick })
 }
 
-/** The driver as every input is to find it: where an answer depends on the clock, with no tick outstanding. */
-function forInput({ options }: NodeStart, ticker: Ticker, driver: () => Driver): () => Driver {
-  if (options.reads !== 'lease') return driver
+/** The groups as every input is to find them: where an answer depends on the clock, with no tick outstanding. */
+function forInput({ options }: NodeStart, ticker: Ticker, groups: () => NodeGroups): () => NodeGroups {
+  if (options.reads !== 'lease') return groups
   return () => {
     ticker.catchUp()
-    return driver()
+    return groups()
   }
 }
 
-function run(start: NodeStart, node: Assembled, port: number, send: NodeHost['send']): RunningNode {
-  const { groups, ticker, rest, transport, meter, stateMachine, accusations, losses, clients, behave, setAddresses, recoveredEntries } = node
-  const { driver } = groups.main
+function run(start: NodeStart, node: Assembled, logs: Logs, port: number, send: NodeHost['send']): RunningNode {
+  const { groups, ticker, rest, transport, meter, accusations, losses, clients, behave, setAddresses, recoveredEntries } = node
   const disk = new DiskWatch(start.directory)
-  const expiry = new SessionExpiry({ driver, sessions: () => openSessions(stateMachine), wrap: start.keys?.clientKey === undefined ? (command) => command : ownCommand, nowMs })
   const observer = new Observer({
     clusterId: start.clusterId, nodeId: start.nodeId, endpoint: `${start.listen.host}:${port}`,
     groups, rest, transport, meter, clients, alarms: () => [...disk.alarms(), ...losses, ...accusations.alarms()], nowMs, send,
   })
   ticker.start()
-  expiry.start()
   return {
     port, recoveredEntries, behave, setAddresses,
     observe: (id) => { observer.answer(id) },
@@ -256,19 +270,13 @@ function run(start: NodeStart, node: Assembled, port: number, send: NodeHost['se
       transport.setRules(rules)
     },
     trust: (nodeId) => { accusations.trust(nodeId) },
-    control: ({ control, group }, done) => {
-      if (control.kind === 'change-table' || typeof group === 'number') return done({ kind: 'refused', code: 'not-supported', message: 'This cluster has no shards.' })
-      const asked = groups.get(GROUP[group ?? 'data'])
-      if (asked) asked.driver.control(control, done)
-      else done({ kind: 'not-leader', leaderId: null })
-    },
+    control: (request, done) => { groups.control(request, done) },
     stop: (stopped) => {
       rest.wake()
       ticker.stop()
-      expiry.stop()
       disk.close()
       groups.stop()
-      transport.close(() => { void closeLogs(groups.all).then(stopped) })
+      transport.close(() => { void closeLogs(logs).then(stopped) })
     },
   }
 }

@@ -2,9 +2,9 @@
 import type { FromAgent } from '../../contract/agent'
 import { EPOCH_END } from '../../core/machine'
 import { unknown, type Alarm, type LinkObservation, type NodeObservation } from '../../core/observation'
-import type { PeerTraffic, Rest } from '../driver'
+import type { Driver, PeerTraffic, Rest } from '../driver'
 import type { TcpTransport } from '../tcp'
-import { GROUP, type Groups } from './groups'
+import type { NodeGroups } from './groups'
 import { AGENT_PROCESS_LIMITS } from './limits'
 import { VERSION } from './version'
 import type { VitalsMeter } from './vitals'
@@ -13,7 +13,7 @@ export interface Observed {
   readonly clusterId: string
   readonly nodeId: string
   readonly endpoint: string
-  readonly groups: Groups
+  readonly groups: NodeGroups
   readonly rest: Pick<Rest, 'isResting'>
   readonly transport: TcpTransport
   readonly meter: VitalsMeter
@@ -30,6 +30,21 @@ const TERMS_USED_UP: Alarm = {
 type Counts = Readonly<Record<string, number>>
 
 const sum = (bytes: readonly number[]): bigint => BigInt(bytes.reduce((all, each) => all + each, 0))
+
+type Statistics = readonly ReturnType<Driver['statistics']>[]
+
+const total = <Each>(all: readonly Each[], of: (each: Each) => number): number => all.reduce((sum, each) => sum + of(each), 0)
+
+/** Messages of all groups by peer and kind. */
+function sentByPeer(statistics: Statistics): ReadonlyMap<string, Counts> {
+  const counts = new Map<string, Record<string, number>>()
+  for (const [peerId, { sent }] of statistics.flatMap(({ peers }) => Object.entries(peers))) {
+    const kinds = counts.get(peerId) ?? {}
+    for (const [kind, count] of Object.entries(sent)) kinds[kind] = (kinds[kind] ?? 0) + count
+    counts.set(peerId, kinds)
+  }
+  return counts
+}
 
 /** Keeps what the last observation counted, for rates. */
 export class Observer {
@@ -51,23 +66,23 @@ export class Observer {
   private observe(): NodeObservation {
     const { clusterId, nodeId, endpoint, groups, meter } = this.observed
     const { driver } = groups.main
-    const { taken, installed } = driver.statistics().snapshots
+    const statistics = groups.counted.map((each) => each.driver.statistics())
     return {
       clusterId, nodeId, name: nodeId, atMs: Date.now(), rttMs: unknown('not-measured'),
       source: { endpoint, path: 'process' },
       reachability: 'ok',
-      groups: groups.all.map(({ runner }) => runner.describe()),
-      links: this.links(),
+      groups: groups.describe(),
+      links: this.links(statistics),
       alarms: [...this.observed.alarms(), ...groups.alarms(), ...driver.machine.alarms?.() ?? [], ...(driver.status().term > EPOCH_END ? [TERMS_USED_UP] : [])],
       version: VERSION,
       storage: { usedBytes: sum(groups.all.map(({ wal }) => wal.bytesUsed())), inUseBytes: sum(groups.all.map(({ wal }) => wal.bytesInUse())), quotaBytes: unknown('not-supported') },
-      vitals: meter.read(driver.machine.status().leaderId, taken + installed),
-      extras: this.extras(),
+      vitals: meter.read(driver.machine.status().leaderId, total(statistics, ({ snapshots }) => snapshots.taken + snapshots.installed)),
+      extras: this.extras(statistics),
     }
   }
 
-  private links(): readonly LinkObservation[] {
-    this.count()
+  private links(statistics: Statistics): readonly LinkObservation[] {
+    this.count(statistics)
     return this.observed.transport.statistics().map((link) => ({
       peerId: link.peerId,
       connected: link.connected,
@@ -78,51 +93,51 @@ export class Observer {
     }))
   }
 
-  private count(): void {
+  private count(statistics: Statistics): void {
     const now = this.observed.nowMs()
     const seconds = (now - this.countedAtMs) / 1000
     if (seconds * 1000 < (this.observed.rest.isResting ? AGENT_PROCESS_LIMITS.restingRateWindowMs : AGENT_PROCESS_LIMITS.rateWindowMs)) return
     const rates = new Map<string, Counts>()
-    const counts = new Map<string, Counts>()
-    for (const [peerId, { sent }] of Object.entries(this.observed.groups.main.driver.statistics().peers)) {
+    const counts = sentByPeer(statistics)
+    for (const [peerId, sent] of counts) {
       const before = this.counted.get(peerId) ?? {}
-      counts.set(peerId, { ...sent })
-      rates.set(peerId, Object.fromEntries(Object.entries(sent).map(([kind, count]) => [kind, (count - (before[kind] ?? 0)) / seconds])))
+      // A group that was closed takes its counts with it.
+      rates.set(peerId, Object.fromEntries(Object.entries(sent).map(([kind, count]) => [kind, Math.max(0, count - (before[kind] ?? 0)) / seconds])))
     }
     this.countedAtMs = now
     this.counted = counts
     this.rates = rates
   }
 
-  private extras(): NodeObservation['extras'] {
+  private extras(statistics: Statistics): NodeObservation['extras'] {
     const { groups, clients } = this.observed
-    const { driver, wal } = groups.main
-    const { proposals, reads, entriesApplied, tentative, snapshots, peers } = driver.statistics()
-    const { stateHash, highestTerm } = driver.status()
-    const { lastTerm } = (groups.get(GROUP.configuration) ?? groups.main).driver.machine.status()
-    const disk = wal.statistics()
+    const { driver } = groups.main
+    const { tentative, snapshots } = driver.statistics()
+    const { highestTerm } = driver.machine.status()
+    const entriesApplied = total(statistics, (each) => each.entriesApplied)
+    const disks = groups.counted.map((each) => each.wal.statistics())
+    const flushes = total(disks, (each) => each.flushes)
+    // The busiest log speaks for the disk.
+    const disk = disks.reduce((busiest, each) => (each.flushes > busiest.flushes ? each : busiest))
     const measured = { fsyncP50Ms: disk.flushP50Ms, fsyncP99Ms: disk.flushP99Ms, recordsPerFsync: disk.recordsPerFlush }
     return {
       ...Object.fromEntries(Object.entries(measured).flatMap(([name, value]) => (value === null ? [] : [[name, value]]))),
-      ...(disk.flushes > 0 ? { entriesPerFsync: entriesApplied / disk.flushes } : {}),
-      fsyncs: disk.flushes,
+      ...(flushes > 0 ? { entriesPerFsync: entriesApplied / flushes } : {}),
+      fsyncs: flushes,
       entriesApplied,
-      bytesSent: Object.values(peers).reduce((sum, { bytesSent }) => sum + bytesSent, 0),
+      bytesSent: total(statistics.flatMap(({ peers }) => Object.values(peers)), ({ bytesSent }) => bytesSent),
       ...(tentative.confirmed + tentative.undone > 0 ? { tentativeConfirmed: tentative.confirmed, tentativeUndone: tentative.undone } : {}),
       ...refusedFrames(groups.all.flatMap((each) => Object.values(each.driver.statistics().peers))),
-      ...(groups.unknownFrames > 0 && { 'framesRefused.unknown-group': groups.unknownFrames }),
-      proposalsWaiting: proposals.waiting,
-      readsWaiting: reads.waiting,
+      proposalsWaiting: total(statistics, ({ proposals }) => proposals.waiting),
+      readsWaiting: total(statistics, ({ reads }) => reads.waiting),
       clients: clients(),
       resting: this.observed.rest.isResting,
       // Connections whose other end did not prove that it belongs to the cluster.
       strangersRefused: this.observed.transport.strangers,
-      ...(groups.get(GROUP.data) && { appliedHash: stateHash }),
-      // With the end of the log, which of two logs holds more: where a majority is lost, that decides who goes on.
-      ...(lastTerm === undefined ? {} : { lastTerm }),
+      ...groups.extras(),
       ...(highestTerm === undefined ? {} : { highestTerm }),
-      snapshotsTaken: snapshots.taken,
-      snapshotsInstalled: snapshots.installed,
+      snapshotsTaken: total(statistics, (each) => each.snapshots.taken),
+      snapshotsInstalled: total(statistics, (each) => each.snapshots.installed),
       snapshotIndex: snapshots.newest?.index ?? 0,
       pid: process.pid,
     }

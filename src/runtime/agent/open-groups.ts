@@ -2,14 +2,16 @@
 import { ok, type Result } from '../../core/base'
 import type { MachineEvent } from '../../core/machine'
 import { hasConfigurationGroup } from '../../core/protocols'
+import { openSessions } from '../../core/statemachine'
 import type { NodeStart } from '../../contract/agent'
 import { ConfigurationGroup, Driver, type DriverOptions } from '../driver'
-import { systemRandom } from '../signer'
+import { ownCommand, systemRandom } from '../signer'
 import type { TcpTransport } from '../tcp'
 import type { OpenedWal } from '../wal'
 import { GROUP, type Groups } from './groups'
 import type { Logs } from './logs'
 import { claimOf, forcedMembersOf, limitsOf } from './protocol'
+import { SessionExpiry } from './session-expiry'
 
 interface Parts extends Pick<DriverOptions, 'onStopped' | 'onBusy'> {
   readonly onEvent: (event: MachineEvent, group: number) => void
@@ -37,7 +39,7 @@ export function openGroups(groups: Groups, { start, logs, transport, data, onEve
       nodeId: start.nodeId, timing: start.timing, random: systemRandom, storage: wal, recovered, transport: transport.of(number), requestFlush: () => { setImmediate(endTurn) },
     }
   }
-  const [dataLog, configurationLog] = [logs.get(GROUP.data), logs.get(GROUP.configuration)]
+  const [dataLog, configurationLog] = [logs.fixed.get(GROUP.data), logs.fixed.get(GROUP.configuration)]
   let configuration: ConfigurationGroup | null = null
   if (dataLog) {
     const opened = Driver.open({
@@ -46,7 +48,9 @@ export function openGroups(groups: Groups, { start, logs, transport, data, onEve
       onReconfigure: ({ expected, next }) => { configuration?.propose(KEY, expected, next) },
     })
     if (!opened.ok) return opened
-    groups.add(GROUP.data, { driver: opened.value, runner: opened.value, wal: dataLog.wal })
+    const wrap = start.keys?.clientKey === undefined ? (command: Uint8Array) => command : ownCommand
+    const expiry = new SessionExpiry({ driver: opened.value, sessions: () => openSessions(data.stateMachine), wrap, nowMs: () => performance.now() })
+    groups.add(GROUP.data, { driver: opened.value, runner: opened.value, wal: dataLog.wal, expiry })
   }
   if (configurationLog) {
     const opened = ConfigurationGroup.open({

@@ -49,13 +49,15 @@ const MACHINES: Readonly<Record<ProtocolName, (start: NodeStart) => Result<Chose
 export const protocolOf = (start: NodeStart): Result<ChosenProtocol, 'bad-start'> => MACHINES[start.protocol](start)
 
 /** This node is the only voter at first; the others learn from it, and vote again. */
-export const forcedMembersOf = ({ nodeId, forced }: NodeStart): RaftOptions['forcedMembers'] => forced && {
+export const forcedMembersOf = ({ nodeId, forced }: Pick<NodeStart, 'nodeId' | 'forced'>): RaftOptions['forcedMembers'] => forced && {
   members: forced.members.map((member) => claimOf({ ...member, member: member.nodeId === nodeId ? 'voter' : 'learner' })), lastIndex: forced.lastIndex, acceptDataLoss: true,
 }
 
+export const raftWith = (start: Pick<NodeStart, 'nodeId' | 'options' | 'forced' | 'restartedTerm'>): Protocol =>
+  raftProtocol({ ...raftOptionsOf(start.options), forcedMembers: forcedMembersOf(start), restartedTerm: start.restartedTerm ?? null })
+
 function raftOf(start: NodeStart): Result<ChosenProtocol, 'bad-start'> {
-  const { options, restartedTerm } = start
-  return ok({ protocol: raftProtocol({ ...raftOptionsOf(options), forcedMembers: forcedMembersOf(start), restartedTerm: restartedTerm ?? null }), behave: honest })
+  return ok({ protocol: raftWith(start), behave: honest })
 }
 
 function paxosOf({ options, forced, restartedTerm }: NodeStart): Result<ChosenProtocol, 'bad-start'> {

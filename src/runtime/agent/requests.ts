@@ -2,16 +2,15 @@
 import type { Standing } from '../../core/machine'
 import { encodeReply, decodeRequest, type ClientReply, type ClientRequest } from '../../core/wire'
 import type { PeerAddress } from '../../contract/agent'
-import type { Driver, ProposalOutcome, ReadOutcome } from '../driver'
+import type { ProposalOutcome, ReadOutcome } from '../driver'
 import type { ClientConnection, ClientHandlers } from '../tcp'
+import type { NodeGroups } from './groups'
 import { AGENT_PROCESS_LIMITS } from './limits'
 import type { VitalsMeter } from './vitals'
 
 export interface RequestHost {
-  readonly driver: () => Driver
+  readonly groups: () => Pick<NodeGroups, 'served' | 'elsewhere'>
   readonly meter: VitalsMeter
-  /** Answers a query from the state of this member, as it is. */
-  readonly look: (query: Uint8Array) => Uint8Array
   readonly addressOf: (nodeId: string) => PeerAddress | undefined
   readonly onClients: (change: 1 | -1) => void
   /** What a client may propose. */
@@ -43,8 +42,10 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
     }
   }
   const handle = (request: ClientRequest): void => {
-    const { kind, id, payload } = request
-    const driver = host.driver()
+    const { kind, id, payload, group = 0 } = request
+    const groups = host.groups()
+    const driver = groups.served(group)
+    if (driver === undefined) return kind === 'look' ? reply({ code: 'no-data', id }) : notLeader(id, groups.elsewhere(group))
     if (kind === 'who-leads') {
       const { isLeader, term, leaderId } = driver.machine.status()
       if (isLeader) reply({ code: 'leading', id, term })
@@ -52,7 +53,7 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
       return
     }
     host.meter.requested()
-    if (kind === 'look') { answer(id, host.look(payload)); return }
+    if (kind === 'look') { answer(id, driver.state.query(payload)); return }
     if (waiting >= AGENT_PROCESS_LIMITS.requestsPerClientMax) { reply({ code: 'busy', id }); return }
     const isRead = kind === 'read' || kind === 'read-at'
     if (!isRead && !host.accepts(payload)) { reply({ code: 'malformed', id }); return }

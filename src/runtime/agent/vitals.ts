@@ -7,7 +7,8 @@ import { Histogram } from './histogram'
 import { AGENT_PROCESS_LIMITS } from './limits'
 
 export interface Metered {
-  readonly wal: Pick<Wal, 'flushesAfter' | 'flushingForMs'>
+  /** The slowest of these logs gives the figures of the disk. */
+  readonly wals: () => readonly Pick<Wal, 'flushesAfter' | 'flushingForMs'>[]
   readonly certificateEndsAtMs: number
   /** Monotonic. */
   readonly nowMs: () => number
@@ -22,7 +23,7 @@ export class VitalsMeter {
   private counts = { requests: 0, failed: 0, pendingMax: 0, leaderChanges: 0 }
   private readAtMs: number
   private pending = 0
-  private flushes = 0
+  private readonly flushes = new WeakMap<object, number>()
   private leaderId: string | null = null
   private snapshot: { readonly count: number; readonly atMs: Measured<number> } = { count: 0, atMs: unknown('not-measured') }
   private vitals: Vitals | null = null
@@ -56,15 +57,24 @@ export class VitalsMeter {
     this.leaderId = leaderId ?? this.leaderId
     if (snapshots !== this.snapshot.count) this.snapshot = { count: snapshots, atMs: Date.now() }
     if (this.vitals === null || this.metered.nowMs() - this.readAtMs >= AGENT_PROCESS_LIMITS.vitalsWindowMs) this.vitals = this.measure()
-    const flushingMs = this.metered.wal.flushingForMs()
+    const flushingMs = Math.max(...this.metered.wals().map((wal) => wal.flushingForMs()))
     return flushingMs < AGENT_PROCESS_LIMITS.flushHangsAfterMs ? this.vitals : { ...this.vitals, 'flush-sustained-ms': rounded(flushingMs), 'flush-p99-ms': rounded(flushingMs) }
   }
 
+  private newFlushes(): ReturnType<Wal['flushesAfter']> {
+    return this.metered.wals().map((wal) => {
+      const before = this.flushes.get(wal) ?? 0
+      const flushes = wal.flushesAfter(before)
+      this.flushes.set(wal, before + flushes.count)
+      return flushes
+    }).reduce((all, each) => ({ count: all.count + each.count, p50Ms: slower(all.p50Ms, each.p50Ms), p99Ms: slower(all.p99Ms, each.p99Ms) }))
+  }
+
   private measure(): Vitals {
-    const { metered: { wal, nowMs, certificateEndsAtMs }, counts, commits, readAtMs: fromMs } = this
+    const { metered: { nowMs, certificateEndsAtMs }, counts, commits, readAtMs: fromMs } = this
     const toMs = nowMs()
     const perSecond = (count: number): Measured<number> => rounded((count * 1000) / (toMs - fromMs))
-    const { count, p50Ms, p99Ms } = wal.flushesAfter(this.flushes)
+    const { count, p50Ms, p99Ms } = this.newFlushes()
     const vitals: Required<Vitals> = {
       'flush-p50-ms': rounded(p50Ms), 'flush-p99-ms': rounded(p99Ms), 'flush-sustained-ms': rounded(this.sustained.after({ fromMs, toMs, count, medianMs: p50Ms })),
       'commit-p50-ms': rounded(commits.percentileMs(0.5)), 'commit-p99-ms': rounded(commits.percentileMs(0.99)),
@@ -76,12 +86,13 @@ export class VitalsMeter {
       'certificate-ends-at': certificateEndsAtMs, 'snapshot-taken-at': this.snapshot.atMs,
     }
     commits.clear()
-    this.flushes += count
     this.readAtMs = toMs
     this.counts = { requests: 0, failed: 0, pendingMax: this.pending, leaderChanges: 0 }
     return vitals
   }
 }
+
+const slower = (one: number | null, other: number | null): number | null => (one === null ? other : Math.max(one, other ?? 0))
 
 /** A system may have no such figure, or no descriptor left to read it with. */
 function fromSystem(read: () => number): Measured<number> {

@@ -6,6 +6,8 @@ import { openLog, storageFailure, type OpenedWal, type OpenFailureCode, type Ope
 import { FolderDisk } from './folder'
 import { lockFolder } from './lock'
 
+export { FolderDisk }
+
 interface FolderOptions extends Omit<OpenOptions, 'newId' | 'outside'> {
   readonly directory: string
   /** A file outside `directory`, by which an older copy of the whole folder is recognised. */

@@ -4,8 +4,9 @@ import { ByteReader } from '../../core/base'
 import type { Hello, Refusal } from '../../core/wire'
 import type { Admitted } from '../trust'
 import type { Clients } from './clients'
+import { Pieces } from './lanes'
 import { TCP_LIMITS } from './limits'
-import { CARRYING_PROBE, HEAD_DATA, HEAD_GROUP, HEAD_PING, HEAD_PONG, type Link } from './link'
+import { CARRYING_PROBE, HEAD_DATA, HEAD_GROUP, HEAD_PIECE, HEAD_PING, HEAD_PONG, type Link } from './link'
 import { Outbox } from './outbox'
 import type { ClientConnection, TcpOptions } from './types'
 
@@ -33,19 +34,20 @@ function admitPeer(peerId: string, socket: Socket, host: InboundHost): Admitted 
   host.peers.get(peerId)?.destroy()
   host.peers.set(peerId, socket)
   host.linkTo(peerId)?.peerAppeared()
-  const onGroupFrame = (reader: ByteReader): void => {
+  const onGroupFrame = (reader: ByteReader, isOptional = false): void => {
     const group = reader.varint()
     if (reader.failed) socket.destroy()
-    else host.onFrame(peerId, reader.raw(reader.left), group)
+    else host.onFrame(peerId, reader.raw(reader.left), group, isOptional)
   }
+  const pieces = new Pieces((group, frame) => { host.onFrame(peerId, frame, group, false) })
   const onFrame = (frame: Uint8Array): void => {
     const link = host.linkTo(peerId)
     link?.heardFrom()
-    if (frame[0] === HEAD_DATA) host.onFrame(peerId, frame.subarray(1), 0)
+    if (frame[0] === HEAD_DATA) host.onFrame(peerId, frame.subarray(1), 0, false)
     else if (frame[0] === HEAD_GROUP) onGroupFrame(new ByteReader(frame, 1))
-    else if (frame[0] === HEAD_PING && frame[1] === CARRYING_PROBE && frame.length > 2) onGroupFrame(new ByteReader(frame, 2))
+    else if (frame[0] === HEAD_PING && frame[1] === CARRYING_PROBE && frame.length > 2) onGroupFrame(new ByteReader(frame, 2), true)
     else if (frame[0] === HEAD_PING) link?.sendOver(outbox, HEAD_PONG, frame.subarray(1))
-    else socket.destroy()
+    else if (frame[0] !== HEAD_PIECE || !pieces.add(new ByteReader(frame, 1))) socket.destroy()
   }
   return { frameBytesMax: TCP_LIMITS.frameBytesMax, onFrame, onClose: () => { if (host.peers.get(peerId) === socket) host.peers.delete(peerId) } }
 }

@@ -1,2 +1,2 @@
 export { TcpTransport } from './transport'
-export type { ClientConnection, ClientHandlers } from './types'
+export type { ClientConnection, ClientHandlers, TcpOptions } from './types'

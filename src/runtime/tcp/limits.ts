@@ -8,6 +8,16 @@ export const TCP_LIMITS = {
   redialMsMax: 500,
   /** Bytes queued to one peer; the newest frame is dropped when it does not fit. The protocol sends again. */
   peerQueueBytesMax: 32 * 1024 * 1024,
+  /** Groups that share a link take turns with pieces of at most this size, or of what a limited link carries in `pieceMs`. */
+  pieceBytesMax: 32 * 1024,
+  pieceBytesMin: 256,
+  pieceMs: 10,
+  /** They fill the connection only up to this backlog, in bytes and on a limited link in time: what they have sent cannot be overtaken. */
+  backlogBytesMax: 512 * 1024,
+  backlogMsMax: 40,
+  backlogLookMs: 2,
+  /** The frames of at most this many groups are on their way in pieces at once. */
+  piecedGroupsMax: 64,
   /** Bytes queued to one client. With more it is disconnected; reads are not answered before, but wait until it has read enough. */
   clientQueueBytesMax: 32 * 1024 * 1024,
   clientReadsBytesMax: 4 * 1024 * 1024,

@@ -3,6 +3,7 @@ import { assert, ByteReader, ByteWriter } from '../../core/base'
 import type { LinkStatistics } from '../ports'
 import { FRAME_PREFIX_BYTES } from '../../core/wire'
 import { dialMember, type Dialled } from '../trust'
+import { Lanes } from './lanes'
 import { TCP_LIMITS } from './limits'
 import { Outbox } from './outbox'
 import { RateMeter } from './rate'
@@ -15,6 +16,8 @@ export const HEAD_PING = 1
 export const HEAD_PONG = 2
 /** The number of a group follows, as a varint. `HEAD_DATA` is short for group 0. */
 export const HEAD_GROUP = 3
+/** A piece of a group's frame follows (lanes.ts). Only members of a sharded cluster send it. */
+export const HEAD_PIECE = 4
 /** A probe with this time and more bytes holds the frame of a group. Earlier versions only echo it. */
 export const CARRYING_PROBE = 0
 /** Weight of a new measurement in the smoothed round trip; RFC 6298 uses 1/8 at a far lower rate of samples. */
@@ -30,6 +33,7 @@ export interface LinkHost extends Pick<TcpOptions, 'credentials' | 'protocol' | 
 
 export class Link {
   readonly shaper: Shaper
+  readonly lanes: Lanes
   readonly peer: TcpMember
   private readonly host: LinkHost
   private readonly sent: RateMeter
@@ -50,6 +54,12 @@ export class Link {
     this.peer = peer
     this.sent = new RateMeter(host.nowMs)
     this.shaper = new Shaper({ nowMs: host.nowMs, random: host.random, heldBytesMax: TCP_LIMITS.peerQueueBytesMax })
+    this.lanes = new Lanes({
+      isFull: () => (this.outbox?.unread ?? 0) > TCP_LIMITS.backlogBytesMax || this.shaper.backlogMs > TCP_LIMITS.backlogMsMax,
+      bytesPerSecondMax: () => this.shaper.bytesPerSecondMax,
+      sendWhole: (bytes) => { this.send(HEAD_GROUP, bytes) },
+      sendPiece: (bytes) => { this.send(HEAD_PIECE, bytes) },
+    })
   }
 
   setRule(rule: OutgoingRule | null): void {
@@ -132,6 +142,7 @@ export class Link {
     this.state = 'closed'
     if (this.redialTimer) clearTimeout(this.redialTimer)
     this.shaper.clear()
+    this.lanes.clear()
     this.connection?.end('the link was closed')
     this.outbox = null
   }
@@ -163,6 +174,7 @@ export class Link {
     this.connection = null
     this.outbox = null
     this.rttMs = null
+    this.lanes.clear()
     if (this.state === 'closed') return
     // A new connection tells at once whether the peer is gone.
     if (this.state === 'up' && this.host.nowMs() - this.dialledMs >= TCP_LIMITS.redialMsMin) return this.dial()

@@ -33,6 +33,16 @@ export class Shaper {
     if (rule?.cut) this.clear()
   }
 
+  /** Null if the link is not limited. */
+  get bytesPerSecondMax(): number | null {
+    return this.rule?.bytesPerSecondMax ?? null
+  }
+
+  /** How long a limited link takes for what it was given. */
+  get backlogMs(): number {
+    return this.freeAtMs === 0 ? 0 : Math.max(0, this.freeAtMs - this.options.nowMs())
+  }
+
   /** Calls `release` now, later, or never. False where the frame is lost. */
   pass(bytes: number, release: () => void): boolean {
     const { rule } = this

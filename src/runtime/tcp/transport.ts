@@ -78,6 +78,11 @@ export class TcpTransport implements Transport {
     }
   }
 
+  /** Sends a frame of one of many busy groups. They take turns on the link, and each keeps its order. */
+  sendInTurn(to: string, group: number, frame: Uint8Array): void {
+    this.links.get(to)?.lanes.send(group, frame)
+  }
+
   /** Sends a frame that members of earlier versions ignore. A frame of `of` would make them hang up, or raise an alarm. */
   sendOptional(to: string, group: number, frame: Uint8Array): void {
     this.links.get(to)?.send(HEAD_PING, new ByteWriter().varint(CARRYING_PROBE).varint(group).raw(frame).bytes)

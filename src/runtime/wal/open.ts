@@ -16,6 +16,8 @@ export interface OpenOptions {
   readonly newId: LogId
   /** Bytes of a new segment. */
   readonly segmentBytes?: number
+  /** Bytes of the very first segment, which is written before the call returns. Left out: as the others. */
+  readonly firstSegmentBytes?: number
   /** Whoever starts the node knows that it has run before: a folder without a log has lost it. */
   readonly hasLived?: boolean
   readonly outside?: OutsideMark | undefined
@@ -102,9 +104,9 @@ function giveId(disk: Disk, { identity, newId, outside }: OpenOptions, segments:
 }
 
 function startWal(disk: Disk, options: OpenOptions, segmentBytes: number, recovered: Recovered, known: LogId | undefined): Wal {
-  const first = new Uint8Array(recovered.segments.length === 0 ? segmentBytes : 0)
+  const first = new Uint8Array(recovered.segments.length === 0 ? options.firstSegmentBytes ?? segmentBytes : 0)
   if (first.length > 0) {
-    first.set(segmentHeader(disk, 1, segmentBytes, options.newId))
+    first.set(segmentHeader(disk, 1, first.length, options.newId))
     disk.replace(segmentName(1), first)
   }
   const segments: Segments = new Map((first.length > 0 ? [1] : recovered.segments).map((sequence) => [sequence, disk.open(segmentName(sequence))]))
