@@ -25,6 +25,8 @@ export interface ClusterClientOptions {
     readonly connections: Connections
     /** The members that are taken to have no replica of the group; null if that is not known. */
     readonly strangers: () => Set<string> | null
+    /** Asked again and again while operations find no member to take them. */
+    readonly hasEnded: () => boolean
   }
 }
 
@@ -253,8 +255,9 @@ export class ClusterClient implements OperationClient {
   /** Deadlines; and a member that owes answers and is silent is doubted without a word from it. */
   private sweep(): void {
     const now = this.nowMs()
+    const hasEnded = this.held.length + this.paused.length > 0 && this.shard?.hasEnded() === true
     for (const waiting of this.all) {
-      if (waiting.operation.deadlineMs <= now) this.expire(waiting)
+      if (waiting.operation.deadlineMs <= now || (hasEnded && !waiting.inFlight)) this.expire(waiting)
       else if (waiting.isDirect && waiting.inFlight && waiting.connection?.isSilent === true) this.passOn(waiting)
     }
     this.held = this.held.filter((waiting) => !waiting.finished)

@@ -1,8 +1,7 @@
 /** The way of a client to the groups of a sharded cluster: one connection to each process, and a leader for each group. */
 import { randomFillSync } from 'node:crypto'
 import { continuedRandom } from '../../core/base'
-import type { ShardTable } from '../../core/observation'
-import { CONFIGURATION_GROUP, groupOf, type Answer, type Ask, type Reach } from '../../core/shards'
+import { CONFIGURATION_GROUP, groupOf, ROUTER_LIMITS, run, type Answer, type Ask, type Reach, type Router } from '../../core/shards'
 import { SHARDED_PROTOCOL } from '../../core/wire'
 import { ClusterClient, type ClusterClientOptions } from './cluster-client'
 import { Connections } from './connections'
@@ -25,16 +24,17 @@ export class GroupClients implements Reach {
   readonly nowMs: () => number
   readonly connections: Connections
   private readonly options: ClusterClientOptions
-  private readonly table: () => ShardTable | null
+  private readonly router: () => Router
+  private refreshedMs = -Infinity
   private readonly clients = new Map<number, ClusterClient>()
   private readonly timers = new Set<NodeJS.Timeout>()
   private closed = false
 
-  /** `table` only tells which members to ask first, and which groups have ended. */
-  constructor(options: ClusterClientOptions, table: () => ShardTable | null) {
+  /** The router's table only tells which members to ask first, and which groups have ended. */
+  constructor(options: ClusterClientOptions, router: () => Router) {
     this.nowMs = options.nowMs ?? (() => performance.now())
     this.options = options
-    this.table = table
+    this.router = router
     this.connections = new Connections({
       members: options.members, credentials: options.credentials, protocol: SHARDED_PROTOCOL, nowMs: this.nowMs,
       onEnd: (nodeId) => { for (const client of this.clients.values()) client.disconnected(nodeId) },
@@ -50,15 +50,15 @@ export class GroupClients implements Reach {
     const known = this.clients.get(group)
     if (known !== undefined) return known
     this.dropEnded()
-    const client = new ClusterClient({ ...this.options, shard: { group, connections: this.connections, strangers: () => this.strangersTo(group) } })
+    const client = new ClusterClient({ ...this.options, shard: { group, connections: this.connections, strangers: () => this.strangersTo(group), hasEnded: () => this.findsEnded(group) } })
     this.clients.set(group, client)
     if (this.closed) client.close()
     return client
   }
 
-  ask({ group, ...request }: Ask, withinMs: number, done: (answer: Answer) => void): void {
+  ask({ group, kind, payload, demand, member }: Ask, withinMs: number, done: (answer: Answer) => void): void {
     const client = this.of(group)
-    client.run({ ...request, repeatable: true, deadlineMs: this.nowMs() + withinMs, done: (outcome) => { if (!this.closed) done(answerOf(outcome, client.leader())) } })
+    client.run({ kind, payload, demand, member, repeatable: true, deadlineMs: this.nowMs() + withinMs, done: (outcome) => { if (!this.closed) done(answerOf(outcome, client.leader())) } })
   }
 
   after(ms: number, run: () => void): void {
@@ -79,15 +79,28 @@ export class GroupClients implements Reach {
   }
 
   private strangersTo(group: number): Set<string> | null {
-    const table = this.table()
+    const table = this.router().knownTable
     const members = table && groupOf(table, group)?.members
     return members ? new Set(this.connections.members.flatMap(({ nodeId }) => (members.includes(nodeId) ? [] : [nodeId]))) : null
   }
 
+  private hasEnded(group: number): boolean {
+    const table = this.router().knownTable
+    return table !== null && group !== CONFIGURATION_GROUP && group < table.nextGroupId && groupOf(table, group) === undefined
+  }
+
+  /** A group that was removed is as silent as one that elects. Only the table can tell them apart. */
+  private findsEnded(group: number): boolean {
+    if (group !== CONFIGURATION_GROUP && this.nowMs() - this.refreshedMs > ROUTER_LIMITS.refreshMs) {
+      this.refreshedMs = this.nowMs()
+      run(this.router().refresh(), this, () => undefined)
+    }
+    return this.hasEnded(group)
+  }
+
   private dropEnded(): void {
-    const table = this.table()
     for (const [group, client] of this.clients) {
-      if (table === null || group === CONFIGURATION_GROUP || groupOf(table, group) !== undefined || !client.isIdle) continue
+      if (!client.isIdle || !this.hasEnded(group)) continue
       client.close()
       this.clients.delete(group)
     }

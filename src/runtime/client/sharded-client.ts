@@ -37,7 +37,7 @@ export class ShardedClient implements OperationClient, Shards {
   private closed = false
 
   constructor(options: ClusterClientOptions) {
-    this.groups = new GroupClients(options, () => this.router.knownTable)
+    this.groups = new GroupClients(options, () => this.router)
     this.router = new Router(this.groups)
     this.nowMs = this.groups.nowMs
   }

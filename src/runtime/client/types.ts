@@ -72,7 +72,7 @@ export interface Operation {
    */
   readonly repeatable: boolean
   /** Left out: strong, and the outcome names no source. */
-  readonly demand?: Demand
+  readonly demand?: Demand | undefined
   /** The only member to ask. Ignored where members may lie. */
   readonly member?: string | undefined
   /** Where any member will do: operations with the same number go to the same member while it answers. Left out: to each in turn. */

@@ -37,6 +37,11 @@ export class Router {
     return this.#directory.current(untilMs)
   }
 
+  /** Reads the table again, if a member answers soon. */
+  refresh(): Procedure<void> {
+    return this.#directory.refresh()
+  }
+
   /** Applies the operation exactly once, in a session of the key's group. */
   operate(operation: KeyOperation, wish: Wish): Procedure<Routed> {
     return this.#route(slotOf(operation.key), true, wish, (attempt) => this.#writes.inSession(operation, attempt))

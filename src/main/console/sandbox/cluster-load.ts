@@ -8,13 +8,13 @@ import { Load } from './load'
 import type { SandboxOptions } from './owner'
 
 function clientsOf(cluster: Cluster) {
-  const { file: { clusterId, protocol, nodes, clientKey }, options: { home, hostOf } } = cluster
+  const { file: { clusterId, protocol, nodes, clientKey, shards }, options: { home, hostOf } } = cluster
   // Near the members: other hosts may be out of reach from here.
   const [{ host: place } = {}] = nodes
   const host = hostOf({ nodeId: 'load', ...(place && { host: place }) })
   const clients = place === undefined ? home : host.folder(`${clusterId}/load`)
   return {
-    clusterId, host, protocol, ...('shards' in cluster.file && { isSharded: true }), credentialsFile: clients.path(CREDENTIALS_FILE), ...(clientKey !== undefined && { clientKeyFile: clients.path(CLIENT_KEY_FILE) }),
+    clusterId, host, protocol, ...(shards !== undefined && { isSharded: true }), credentialsFile: clients.path(CREDENTIALS_FILE), ...(clientKey !== undefined && { clientKeyFile: clients.path(CLIENT_KEY_FILE) }),
     prepare: () => (place === undefined ? Promise.resolve(ok(null)) : makeLoadCredentials(home, clusterId, clients)),
   }
 }
