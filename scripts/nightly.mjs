@@ -18,6 +18,7 @@ const PARTS = {
   kills: { argv: vitest('test/integration/history-crash.test.ts', 'test/integration/wal-release.test.ts'), env: { KILLS: '100' } },
   histories: { argv: vitest('test/integration/histories.test.ts'), env: { HISTORY_ROUNDS: '3' } },
   probes: { argv: vitest('test/integration/probe-kinds.test.ts', 'test/integration/hosts/probe.test.ts'), env: { PROBE_SECONDS: '60' } },
+  'shard-probes': { argv: vitest('--project=nightly', 'shard-probes'), env: { PROBE_SECONDS: '60' } },
   strangers: { argv: vitest('test/integration/strangers'), env: { STRANGERS_SECONDS: '600' } },
   hosts: { argv: vitest('test/integration/hosts/histories.test.ts'), env: { HOSTS_ROUNDS: '20' } },
   kinds: { argv: vitest('test/integration/kinds.test.ts', 'test/integration/hosts/kinds.test.ts'), env: { KINDS: 'all' } },
