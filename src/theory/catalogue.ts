@@ -11,7 +11,7 @@ import multiPrimary from './scenarios/multi-primary'
 import networkFaults from './scenarios/network-faults'
 import paxos from './scenarios/paxos'
 import pbft from './scenarios/pbft'
-import primaryBackup from './scenarios/primary-backup'
+import primaryAndBackups from './scenarios/primary-and-backups'
 import quorumReplication from './scenarios/quorum-replication'
 import raft from './scenarios/raft'
 import readYourWrites from './scenarios/read-your-writes'
@@ -22,7 +22,7 @@ import synchronous from './scenarios/synchronous'
 /** In the order of the seed. */
 export const SCENARIOS: readonly Scenario[] = [
   cap, synchronous, asynchronous, crashFaults, byzantineFaults, networkFaults, paxos, raft, stateMachineReplication,
-  strongConsistency, eventualConsistency, causalConsistency, readYourWrites, pbft, primaryBackup, multiPrimary, chainReplication, quorumReplication,
+  strongConsistency, eventualConsistency, causalConsistency, readYourWrites, pbft, primaryAndBackups, multiPrimary, chainReplication, quorumReplication,
 ].sort((one, other) => one.number - other.number)
 
 export const scenarioOf = (id: string): Scenario | null => SCENARIOS.find((scenario) => scenario.id === id) ?? null

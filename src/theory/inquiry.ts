@@ -135,7 +135,7 @@ function labelsOf({ sides, findings }: Trial): Text {
 }
 
 function searchSentence(runs: number, undecided: number, tally: Verdict['tally']): Text {
-  const { en, zh } = joined(tally.map(({ label, runs: count }) => ({ en: `${count} ${label.en}`, zh: `${count} 次${label.zh}` })), SEMICOLON)
+  const { en, zh } = joined(tally.map(({ label, runs: count }) => ({ en: `${count} ${count === 1 ? 'was' : 'were'} ${label.en}`, zh: `${count} 次${label.zh}` })), SEMICOLON)
   if (undecided > 0) return { en: `The search could not judge ${undecided} of ${runs} runs: ${en}.`, zh: `${runs} 次运行中有 ${undecided} 次无法判定：${zh}。` }
   return { en: `The search found no counterexample in ${runs} ${runs === 1 ? 'run' : 'runs'}: ${en}.`, zh: `搜索了 ${runs} 次运行，没有找到反例：${zh}。` }
 }

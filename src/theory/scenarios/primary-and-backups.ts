@@ -1,7 +1,7 @@
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'primary-backup', number: 16, chapter: 'replication', seed: 1, picture: 'topology', takesSeconds: 0.3,
+  id: 'primary-and-backups', number: 16, chapter: 'replication', seed: 1, picture: 'topology', takesSeconds: 0.3,
   title: { en: 'Primary and backup: the lag is what you lose', zh: '主备复制：延迟多少，就丢多少' },
   formula: 'ReplicationStrategy::PrimaryBackup',
   explanation: [
@@ -18,8 +18,8 @@ export default {
       zh: '这里 Ann 一个接一个地写入。主节点 n1 先被隔离，片刻之后连同磁盘一起丢失。随后 Ben 把 Ann 得到确认的写入逐一读回。',
     },
     {
-      en: 'A primary that does not wait is faster, and its backups lag behind. A multi-primary store with all writes at n1 behaves like that. The writes that n1 reported as its lag are those that vanish with it.',
-      zh: '不等待的主节点更快，但备份节点会落后。把全部写入都发给 n1 的多主存储正是这样。n1 报告的复制延迟有多少个写入，就有多少个随它一起消失。',
+      en: 'A primary that does not wait is faster, and its backups lag behind. A multi-primary store with all writes at n1 behaves like that. Its lag counts the writes that no other member has confirmed, and that many can vanish with it.',
+      zh: '不等待的主节点更快，但备份节点会落后。把全部写入都发给 n1 的多主存储正是这样。它的复制延迟就是尚未得到其他节点确认的写入数，最多就有这么多写入随它一起消失。',
     },
   ],
   source: 'Budhiraja, Marzullo, Schneider and Toueg, The Primary-Backup Approach, 1993; Lin and others, PacificA, 2008',
@@ -49,6 +49,6 @@ export default {
   holds: { says: { en: 'The primary is lost with its disk, and no acknowledged write is.', zh: '主节点连同磁盘一起丢失，已确认的写入却一个不少。' } },
   breaks: {
     without: 'waits', settings: { waits: false }, runsMax: 50,
-    says: { en: 'Without waiting, as many writes are lost as the lag said.', zh: '不等待时，复制延迟是多少，就丢失多少写入。' },
+    says: { en: 'Without waiting, the writes that the lag counted are lost.', zh: '不等待时，计入复制延迟的那些写入就会丢失。' },
   },
 } satisfies Scenario
