@@ -1,7 +1,7 @@
 /** Brings the plan's faults about, each at its time or when what it waits for has come, and takes them back at theirs. */
 import { unreachable } from '../../core/base'
 import type { Cluster } from '../cluster'
-import { cutsOf, type Conditions } from '../network'
+import { Disturbances } from '../network'
 import type { SimulatedNode } from '../node'
 import type { ClockFault, DiskFault, FaultEvent, NodeName, ProcessFault, Trigger } from '../plan'
 import { bringAbout, isNamed } from './named'
@@ -21,16 +21,14 @@ export class Nemesis {
   readonly #cluster: Cluster
   readonly #active = new Map<number, { readonly undo: Undo; readonly fault: FaultEvent }>()
   #waiting: { readonly fault: FaultEvent; readonly at: number; readonly sinceMs: number }[] = []
-  /** Conditions of the network as the plan has them, and what faults in force make of them. */
-  readonly #base: Conditions
-  readonly #overrides = new Map<number, Partial<Conditions>>()
+  readonly #disturbances: Disturbances
   isStopped = false
   #elections = 0
   #commits = 0
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster
-    this.#base = { ...cluster.network.conditions }
+    this.#disturbances = new Disturbances(cluster.network, cluster.ids)
     cluster.listeners.push({
       onEvent: (_node, event) => {
         if (event.kind === 'role-changed' && event.role === 'leader') this.#elections++
@@ -187,7 +185,7 @@ export class Nemesis {
       case 'reordering':
       case 'clog':
       case 'delay':
-      case 'drop': return this.#disturb(fault, at)
+      case 'drop': return this.#disturbances.begin(fault, at, this.#cluster.nowMs)
       default: return unreachable(fault)
     }
   }
@@ -287,42 +285,6 @@ export class Nemesis {
         }
       case 'disk-stall':
         disk.stalledUntilMs = cluster.nowMs + fault.untilMs - fault.atMs
-        return () => undefined
-      default: return unreachable(fault)
-    }
-  }
-
-  /** Of faults that overlap, the last one to begin is in force. */
-  #override(at: number, change: Partial<Conditions>): Undo {
-    const { conditions } = this.#cluster.network
-    this.#overrides.set(at, change)
-    const settle = (): void => { Object.assign(conditions, this.#base, ...this.#overrides.values()) }
-    settle()
-    return () => {
-      this.#overrides.delete(at)
-      settle()
-    }
-  }
-
-  #disturb(fault: Extract<FaultEvent, { kind: 'partition' | 'loss' | 'duplication' | 'reordering' | 'clog' | 'delay' | 'drop' }>, at: number): Undo | null {
-    const { network, ids, nowMs } = this.#cluster
-    switch (fault.kind) {
-      case 'partition': {
-        const cuts = cutsOf(fault, ids)
-        for (const [from, to] of cuts) network.cut(from, to)
-        return () => { for (const [from, to] of cuts) network.join(from, to) }
-      }
-      case 'loss': return this.#override(at, { lossShare: fault.share })
-      case 'duplication': return this.#override(at, { duplicationShare: fault.share })
-      case 'reordering': return this.#override(at, { reorderingShare: fault.share })
-      case 'clog':
-        if (!network.has(fault.from, fault.to)) return null
-        network.clog(fault.from, fault.to, nowMs + fault.untilMs - fault.atMs)
-        return () => undefined
-      case 'delay': return this.#override(at, { delayFactor: fault.factor, delayShape: fault.shape })
-      case 'drop':
-        if (!network.has(fault.from, fault.to)) return null
-        network.dropNth(fault.from, fault.to, fault.nth, at)
         return () => undefined
       default: return unreachable(fault)
     }
