@@ -25,11 +25,11 @@ class Shard implements Extension {
   readonly ownership: Ownership
   readonly ledger: Ledger
   readonly #holdings: Holdings
-  readonly #objects: Objects
+  readonly objects: Objects
   readonly #machine: ReplicatedMachine
 
   constructor(group: number, first: ShardTable, limits: Partial<LedgerLimits>, objects: Objects, machine: ReplicatedMachine) {
-    this.#objects = objects
+    this.objects = objects
     this.#machine = machine
     this.#holdings = new Holdings(objects, (slot, name) => { this.ownership.note(slot, name) })
     this.ownership = new Ownership(slotsIn(groupOf(first, group)?.slots ?? ''), this.#holdings, (isMoving) => this.ledger.holderOfSlots(isMoving))
@@ -67,7 +67,7 @@ class Shard implements Extension {
 
   #scan(query: Extract<Query, { kind: 'list' | 'scan' }>): Reply {
     const isShown = this.ownership.holdsForeignKeys ? (key: string) => this.ownership.owns(slotOf(key)) : undefined
-    const { pairs, more } = this.#objects.pairs.scan({ prefix: '', to: null, ...query }, query.limit, LIST_BYTES_MAX, isShown)
+    const { pairs, more } = this.objects.pairs.scan({ prefix: '', to: null, ...query }, query.limit, LIST_BYTES_MAX, isShown)
     return locked(this.ledger.holderOfQuery(query, more ? pairs.at(-1)?.key ?? null : null)) ?? { kind: 'pairs', pairs, more }
   }
 
@@ -132,6 +132,11 @@ export class ShardMachine extends ReplicatedMachine<Shard> {
   /** Another one after each restore. */
   get ledger(): Ledger {
     return this.extension.ledger
+  }
+
+  /** For checkers: the data as it is, whoever owns or locks it. They must not change it. */
+  get objects(): Objects {
+    return this.extension.objects
   }
 
   owns(slot: number): boolean {

@@ -52,7 +52,9 @@ export function parseSlots(text: string): Result<readonly number[], 'bad-slots'>
     }
     isNamed.fill(1, Number(first), Number(last) + 1)
   }
-  return ok([...isNamed.keys()].filter((slot) => isNamed[slot] === 1))
+  const slots: number[] = []
+  for (let slot = 0; slot < SLOTS; slot++) if (isNamed[slot] === 1) slots.push(slot)
+  return ok(slots)
 }
 
 /** Returns the slots of ranges that were checked before. Others count as none. */
