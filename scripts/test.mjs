@@ -12,7 +12,7 @@ import { say } from './setup/say.mjs'
 const results = (name) => inRoot('test-results', name)
 const seconds = (sinceMs) => `${((Date.now() - sinceMs) / 1000).toFixed(0)} s`
 /** Seeds beside those of the tests, about 25 s of one core for each protocol: always the same, so that a failure is one of the change at hand. */
-const CAMPAIGN = { firstSeed: 1_000_000, seeds: { raft: 250, paxos: 150, pbft: 50, 'primary-backup': 200, chain: 200, quorum: 200, 'multi-primary': 200 } }
+const CAMPAIGN = { firstSeed: 1_000_000, seeds: { raft: 250, paxos: 150, pbft: 50, 'primary-backup': 200, chain: 200, quorum: 200, 'multi-primary': 200 }, sharded: { shards: 100, transactions: 100 } }
 
 /** Real clusters get the processor first, then unit tests, some of which have deadlines, then what only computes. */
 const NICE = { unit: 10, computing: 19 }
@@ -52,12 +52,13 @@ async function vitest(name, projects, nice) {
 }
 
 /** The simulator over many seeds: one result for each protocol, none of whose seeds may break an invariant. */
-const campaign = ([protocol, seeds]) =>
-  check(`campaign of ${protocol}, ${seeds} seeds`, process.execPath, [inRoot('scripts', 'sim.mjs'), '--protocol', protocol, '--seed', String(CAMPAIGN.firstSeed), '--seeds', String(seeds), '--jobs', '1'])
+const campaign = ([name, seeds]) => check(`campaign of ${name}, ${seeds} seeds`, process.execPath, [
+  inRoot('scripts', 'sim.mjs'), name in CAMPAIGN.sharded ? '--profile' : '--protocol', name, '--seed', String(CAMPAIGN.firstSeed), '--seeds', String(seeds), '--jobs', '1',
+])
 
 /** Two at a time: all at once would take more of the processor than the unit tests get. */
 async function campaigns() {
-  const waiting = Object.entries(CAMPAIGN.seeds).values()
+  const waiting = Object.entries({ ...CAMPAIGN.seeds, ...CAMPAIGN.sharded }).values()
   const counts = []
   const lane = async () => { for (const each of waiting) counts.push(await campaign(each)) }
   await Promise.all([lane(), lane()])

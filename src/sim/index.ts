@@ -1,7 +1,9 @@
 export * from './plan'
 export { isAimed, possibleProfiles } from './profiles'
 export * from './types'
-export { CampaignSummary, NIGHTLY, possibleCells, possibleDeeds, runSeed, type CampaignReport, type CampaignViolation, type SeedOutcome } from './campaign'
+export {
+  aimingAt, CampaignSummary, NIGHTLY, nightlyOf, possibleAims, possibleCells, possibleDeeds, runSeed, type Aim, type CampaignReport, type CampaignViolation, type SeedOutcome,
+} from './campaign'
 export { BUCKET_MS, METERED_FROM_MS, type Figures } from './compare/meter'
 export { BANDS, COMPARED_MS, comparisonPlan, type Comparison } from './compare/plan'
 export { drawPlan } from './draw'
@@ -11,5 +13,6 @@ export { PROTOCOLS } from './protocols'
 export { raftTraceOf } from './raft-trace'
 export { scriptedPlan, type Story } from './script/plan'
 export type { ScriptedOperation } from './script/script'
+export * from './shards'
 export { explain, shrink } from './shrink'
 export { Simulation } from './simulation'

@@ -92,7 +92,13 @@ export const DEEDS = [
   'message-reordered', 'message-duplicated', 'misbehaviour-proved', 'equivocation', 'log-compacted', 'pause-over-election', 'tentative-reply', 'tentative-undone',
   'session-expired', 'refill', 'siblings-read', 'rest', 'true-hint', 'false-hint',
 ] as const
-export type Deed = (typeof DEEDS)[number]
+/** The same of sharded clusters: of all, of moves, and of transactions and sagas. */
+export const SHARD_DEEDS = {
+  common: ['group-snapshot-installed', 'late-copy', 'move-done'],
+  moves: ['move-taken-back', 'taken-back-after-freeze', 'group-added', 'group-removed', 'replica-moved', 'told-moved'],
+  commits: ['committed', 'aborted', 'in-doubt', 'told-locked', 'saga-done', 'saga-undone'],
+} as const
+export type Deed = (typeof DEEDS)[number] | (typeof SHARD_DEEDS)[keyof typeof SHARD_DEEDS][number]
 
 export interface Coverage {
   /** How often a fault of a kind began while the cluster was busy with a phase. */

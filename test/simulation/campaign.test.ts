@@ -1,7 +1,7 @@
 /** Seeds of special conditions over our own code, and proof that the simulator would notice if something were wrong. `npm test` runs a campaign of ordinary seeds beside this. */
 import { afterEach, describe, expect, it } from 'vitest'
 import type { ProtocolName } from '../../src/core/machine'
-import { drawPlan, explain, PROTOCOLS, runSeed, shrink, Simulation, type Profile, type TraceEvent } from '../../src/sim'
+import { aimingAt, drawPlan, explain, PROTOCOLS, runSeed, shrink, Simulation, type Profile, type TraceEvent } from '../../src/sim'
 import { PLANTED_BUGS } from './planted'
 import { REGRESSIONS } from './regressions'
 import { plant } from './planted/switch'
@@ -57,7 +57,7 @@ describe('our own code', () => {
   })
 
   it.each(REGRESSIONS)('$protocol seed $seed: $story', ({ protocol, seed, profile }) => {
-    expect(runSeed(protocol, seed, profile === undefined ? {} : { profile }, false).violation).toBeNull()
+    expect(runSeed(protocol, seed, aimingAt(profile), false).violation).toBeNull()
   })
 })
 
@@ -82,7 +82,7 @@ describe('planted bugs', () => {
     const bug = PLANTED_BUGS.find((each) => each.id === id)
     if (bug === undefined) throw new Error(`${id} is no planted bug`)
     plant(id)
-    const overrides = bug.profile === undefined ? {} : { profile: bug.profile }
+    const overrides = aimingAt(bug.profile)
     const isCaught = Array.from({ length: PLANTED_SEEDS_MAX }, (_, i) => (i + (CAUGHT_BY[id] ?? 1) - 1) % PLANTED_SEEDS_MAX + 1).some((seed) => runSeed(bug.protocol, seed, overrides, false).violation !== null)
     expect(isCaught).toBe(true)
   })

@@ -1,12 +1,12 @@
 /** Seeds that once violated an invariant in our own code, each with its story. The suite and `npm run sim -- --regressions` run them all. */
 import type { ProtocolName } from '../../src/core/machine'
-import type { Profile } from '../../src/sim'
+import type { Aim } from '../../src/sim'
 
 export interface Regression {
   readonly protocol: ProtocolName
   readonly seed: number
   /** Absent: what the seed draws by itself. */
-  readonly profile?: Profile
+  readonly profile?: Aim
   readonly story: string
 }
 

@@ -6,11 +6,13 @@ import type { ProtocolName } from '../../core/machine'
 import type { Profile } from '../plan'
 import { possibleProfiles, traitsOf } from '../profiles'
 import { PROTOCOLS } from '../protocols'
+import { KILL_CASES } from '../shards'
+import type { Aim } from './seed'
 
-export interface NightlyCampaign {
+export interface NightlyCampaign<Aimed extends Aim = Profile> {
   readonly name: string
   /** Null: each seed draws its own. */
-  readonly profile: Profile | null
+  readonly profile: Aimed | null
   readonly seeds: number
 }
 
@@ -23,3 +25,11 @@ const campaignsOf = (protocol: ProtocolName): readonly NightlyCampaign[] => [
 ]
 
 export const NIGHTLY = Object.fromEntries(PROTOCOLS.map((protocol) => [protocol, campaignsOf(protocol)])) as Readonly<Record<ProtocolName, readonly NightlyCampaign[]>>
+
+const SHARDED: readonly NightlyCampaign<Aim>[] = [
+  { name: 'kills', profile: 'kills', seeds: 4 * KILL_CASES },
+  ...(['shards', 'transactions', 'three-phase'] as const).map((profile) => ({ name: profile, profile, seeds: PROFILE_SEEDS })),
+]
+
+/** Returns the list of a protocol. That of Raft ends with the campaigns of sharded clusters. */
+export const nightlyOf = (protocol: ProtocolName): readonly NightlyCampaign<Aim>[] => [...NIGHTLY[protocol], ...(protocol === 'raft' ? SHARDED : [])]

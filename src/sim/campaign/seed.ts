@@ -2,31 +2,47 @@
 import type { ProtocolName } from '../../core/machine'
 import { drawPlan } from '../draw'
 import type { PlanOverrides, Profile } from '../plan'
+import { possibleProfiles } from '../profiles'
+import { drawShardPlan, isShardProfile, SHARD_PROFILES, ShardSimulation, type ShardProfile } from '../shards'
 import { Simulation } from '../simulation'
 import type { SimulationReport, Violation } from '../types'
+
+/** What all plans of a campaign aim at. The profiles of sharded clusters are of Raft. */
+export type Aim = Profile | ShardProfile
+
+export const possibleAims = (protocol: ProtocolName): readonly Aim[] => [...possibleProfiles(protocol), ...(protocol === 'raft' ? SHARD_PROFILES : [])]
 
 /** What a campaign counts of a run. It goes from thread to thread, so the plan itself stays behind. */
 export interface SeedOutcome extends Omit<SimulationReport, 'plan' | 'liveness'> {
   readonly seed: number
-  readonly profile: Profile
+  readonly profile: Aim
   readonly nodes: number
   /** Run twice, and both runs were the same. */
   readonly isVerified: boolean
+  /** A mixed outcome of three-phase commit where delays were not bounded. The theory expects it, so it is no violation. */
+  readonly mixedOutcome?: Violation
 }
 
-const outcomeOf = ({ plan, violation, virtualMs, replayHash, stateHash, counts, coverage, linearizability }: SimulationReport, isVerified: boolean): SeedOutcome =>
-  ({ seed: plan.seed, profile: plan.profile, nodes: plan.nodes, violation, virtualMs, replayHash, stateHash, counts, coverage, linearizability, isVerified })
+function runOnce(protocol: ProtocolName, seed: number, overrides: Overrides): Omit<SeedOutcome, 'isVerified'> {
+  const report = isSharded(overrides) ? new ShardSimulation(drawShardPlan(overrides.profile, seed)).run() : new Simulation(drawPlan(protocol, seed, overrides)).run()
+  const { plan, violation, virtualMs, replayHash, stateHash, counts, coverage, linearizability } = report
+  const mixed = 'mixedOutcome' in report && report.mixedOutcome !== null ? { mixedOutcome: report.mixedOutcome } : {}
+  return { seed, profile: plan.profile, nodes: plan.nodes, violation, virtualMs, replayHash, stateHash, counts, coverage, linearizability, ...mixed }
+}
+
+type Overrides = PlanOverrides | { readonly profile: ShardProfile }
+const isSharded = (overrides: Overrides): overrides is { readonly profile: ShardProfile } => isShardProfile(overrides.profile)
+export const aimingAt = (aim: Aim | null | undefined): Overrides => (isShardProfile(aim) ? { profile: aim } : aim ? { profile: aim } : {})
 
 /** With `isVerifying` twice: a second run that differs in a single byte of its trace is a violation of its own. */
-export function runSeed(protocol: ProtocolName, seed: number, overrides: PlanOverrides, isVerifying: boolean): SeedOutcome {
-  const plan = drawPlan(protocol, seed, overrides)
-  const first = new Simulation(plan).run()
-  if (!isVerifying) return outcomeOf(first, false)
-  const second = new Simulation(plan).run()
-  if (first.replayHash === second.replayHash && first.stateHash === second.stateHash) return outcomeOf(first, true)
+export function runSeed(protocol: ProtocolName, seed: number, overrides: Overrides, isVerifying: boolean): SeedOutcome {
+  const first = { ...runOnce(protocol, seed, overrides), isVerified: isVerifying }
+  if (!isVerifying) return first
+  const second = runOnce(protocol, seed, overrides)
+  if (first.replayHash === second.replayHash && first.stateHash === second.stateHash) return first
   const violation: Violation = {
     invariant: 'Determinism', source: 'docs/simulator.md, what is always checked', atMs: first.virtualMs, nodeId: null,
     message: `Two runs of one plan differ: ${first.replayHash} and ${second.replayHash}.`,
   }
-  return { ...outcomeOf(first, true), violation }
+  return { ...first, violation }
 }

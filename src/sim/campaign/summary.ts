@@ -1,9 +1,10 @@
 /** What many seeds add up to, in whatever order they end. */
 import type { ProtocolName } from '../../core/machine'
-import { PHASES, type FaultKind, type Phase, type Profile } from '../plan'
-import { DEEDS, type Coverage, type Deed, type LinearizabilityVerdict, type SimulationCounts } from '../types'
+import { PHASES, type FaultKind, type Phase } from '../plan'
+import { isShardProfile } from '../shards'
+import { DEEDS, SHARD_DEEDS, type Coverage, type Deed, type LinearizabilityVerdict, type SimulationCounts } from '../types'
 import { possibleCells, possibleDeeds } from './possible'
-import type { SeedOutcome } from './seed'
+import type { Aim, SeedOutcome } from './seed'
 
 export interface CampaignViolation {
   readonly seed: number
@@ -12,13 +13,15 @@ export interface CampaignViolation {
   readonly message: string
   readonly nodeId: string | null
   readonly atMs: number
-  readonly profile: Profile
+  readonly profile: Aim
 }
 
 export interface CampaignReport {
   readonly protocol: ProtocolName
   readonly seeds: number
   readonly violations: readonly CampaignViolation[]
+  /** Of sharded clusters: the seeds in which three-phase commit, with no bound on delays, ended as the theory says it may. */
+  readonly mixedOutcomes?: readonly CampaignViolation[]
   readonly virtualSeconds: number
   readonly wallSeconds: number
   /** Virtual seconds for each second of one core. */
@@ -37,7 +40,9 @@ type Numbers = Record<string, number>
 
 export class CampaignSummary {
   readonly #protocol: ProtocolName
+  readonly #aim: Aim | null
   readonly violations: CampaignViolation[] = []
+  readonly #mixedOutcomes: CampaignViolation[] = []
   readonly #counts: Numbers = {}
   readonly #cells = new Map<FaultKind, Map<Phase, number>>()
   readonly #deeds = new Map<Deed, number>()
@@ -48,7 +53,8 @@ export class CampaignSummary {
   #hashHigh = 0
   #hashLow = 0
 
-  constructor(protocol: ProtocolName) {
+  constructor(protocol: ProtocolName, aim: Aim | null = null) {
+    this.#aim = aim
     this.#protocol = protocol
   }
 
@@ -59,6 +65,7 @@ export class CampaignSummary {
     this.#verdicts[outcome.linearizability]++
     if (outcome.isVerified) this.#verified++
     if (violation !== null) this.violations.push({ seed, profile, ...violation })
+    if (outcome.mixedOutcome) this.#mixedOutcomes.push({ seed, profile, ...outcome.mixedOutcome })
     for (const [name, count] of Object.entries(counts) as [string, number][]) this.#counts[name] = (this.#counts[name] ?? 0) + count
     for (const [kind, row] of Object.entries(coverage.cells) as [FaultKind, Partial<Record<Phase, number>>][]) this.#addRow(kind, row)
     for (const [deed, count] of Object.entries(coverage.deeds) as [Deed, number][]) this.#deeds.set(deed, (this.#deeds.get(deed) ?? 0) + count)
@@ -75,6 +82,8 @@ export class CampaignSummary {
 
   /** Cells of the ledger, and deeds, that this protocol can reach and no seed did. */
   missing(): readonly string[] {
+    const { common, moves, commits } = SHARD_DEEDS
+    if (isShardProfile(this.#aim)) return this.#aim === 'kills' ? [] : [...common, ...(this.#aim === 'shards' ? moves : commits)].filter((deed) => !this.#deeds.has(deed))
     const cells = possibleCells(this.#protocol).filter(([kind, phase]) => (this.#cells.get(kind)?.get(phase) ?? 0) === 0).map(([kind, phase]) => `${kind} in ${phase}`)
     return [...cells, ...possibleDeeds(this.#protocol).filter((deed) => !this.#deeds.has(deed))]
   }
@@ -88,9 +97,10 @@ export class CampaignSummary {
   report(wallMs: number, coreMs: number): CampaignReport {
     const virtualSeconds = this.virtualMs / 1000
     const cells = Object.fromEntries([...this.#cells].map(([kind, row]) => [kind, Object.fromEntries(row)]))
-    const deeds = Object.fromEntries(DEEDS.flatMap((deed) => (this.#deeds.has(deed) ? [[deed, this.#deeds.get(deed)]] : [])))
+    const deeds = Object.fromEntries([...DEEDS, ...Object.values(SHARD_DEEDS).flat()].flatMap((deed) => (this.#deeds.has(deed) ? [[deed, this.#deeds.get(deed)]] : [])))
     return {
-      protocol: this.#protocol, seeds: this.seeds, violations: [...this.violations].sort((one, other) => one.seed - other.seed),
+      protocol: this.#protocol, seeds: this.seeds, violations: bySeed(this.violations),
+      ...(isShardProfile(this.#aim) && { mixedOutcomes: bySeed(this.#mixedOutcomes) }),
       virtualSeconds: rounded(virtualSeconds), wallSeconds: rounded(wallMs / 1000), ratio: Math.round(virtualSeconds / Math.max(0.001, coreMs / 1000)),
       coverage: { cells, deeds, missing: this.missing() }, hash: hex(this.#hashHigh) + hex(this.#hashLow),
       counts: this.#counts as unknown as SimulationCounts, linearizability: { ...this.#verdicts }, verified: this.#verified, coreSeconds: rounded(coreMs / 1000),
@@ -98,5 +108,6 @@ export class CampaignSummary {
   }
 }
 
+const bySeed = (found: readonly CampaignViolation[]): readonly CampaignViolation[] => [...found].sort((one, other) => one.seed - other.seed)
 const rounded = (value: number): number => Math.round(value * 1000) / 1000
 const hex = (value: number): string => (value >>> 0).toString(16).padStart(8, '0')

@@ -41,7 +41,7 @@ function drawModel(random: Random, mix: WorkloadPlan['mix']): ModelKind {
   return MODELS.find((model) => (draw -= mix[model]) < 0) ?? 'register'
 }
 
-export function drawAsk(random: Random, plan: WorkloadPlan, client: number, memory: Memory): Ask {
+export function drawAsk(random: Random, plan: Pick<WorkloadPlan, 'mix' | 'keys' | 'readShare' | 'deleteShare' | 'waitShare' | 'valueBytes'>, client: number, memory: Memory): Ask {
   const model = drawModel(random, plan.mix)
   const key = `${model[0] as string}${random.integer(0, plan.keys)}`
   const isRead = random.next() < plan.readShare

@@ -10,6 +10,7 @@ import { PLANTED_PBFT_BUGS, PLANTED_TENTATIVE_BUGS } from './pbft'
 import { PLANTED_QUORUM_BUGS } from './quorum'
 import { PLANTED_RAFT_BUGS } from './raft'
 import { PLANTED_REST_BUGS } from './rests'
+import { PLANTED_SHARD_BUGS } from './shards'
 import { PLANTED_STATE_BUGS } from './state'
 
 /**
@@ -30,7 +31,7 @@ const AIMS: readonly (readonly [pattern: RegExp, profile: Profile])[] = [
 export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...PLANTED_RAFT_BUGS, ...PLANTED_PAXOS_BUGS, ...PLANTED_PBFT_BUGS, ...PLANTED_TENTATIVE_BUGS, ...PLANTED_DRIVER_BUGS, ...PLANTED_DISK_BUGS, ...PLANTED_STATE_BUGS,
   ...PLANTED_LEVEL_BUGS, ...PLANTED_ORDERED_BUGS, ...PLANTED_REST_BUGS,
-  ...PLANTED_QUORUM_BUGS, ...PLANTED_MULTI_PRIMARY_BUGS,
+  ...PLANTED_QUORUM_BUGS, ...PLANTED_MULTI_PRIMARY_BUGS, ...PLANTED_SHARD_BUGS,
 ].map((bug: PlantedBug) => {
   const aim = bug.profile === undefined ? AIMS.find(([pattern]) => pattern.test(bug.id)) : undefined
   return aim === undefined ? bug : { ...bug, profile: aim[1] }

@@ -1,6 +1,6 @@
 /** One thread of a campaign: takes jobs and carries them out. */
 import { parentPort, workerData } from 'node:worker_threads'
-import { drawPlan, explain, runSeed, shrink, Simulation } from '../../../sim'
+import { aimingAt, drawPlan, drawShardPlan, explain, isShardProfile, runSeed, shrink, shrinkShards, Simulation } from '../../../sim'
 import type { Answer, Job } from './jobs'
 
 type Plant = (id: string | null) => void
@@ -17,7 +17,7 @@ function coreMs(): number {
 }
 
 function seeds(job: Extract<Job, { kind: 'seeds' }>): void {
-  const overrides = job.profile === null ? {} : { profile: job.profile }
+  const overrides = aimingAt(job.profile)
   for (let seed = job.from; seed < job.from + job.count && !isStopped(); seed++) {
     const before = coreMs()
     const isVerifying = job.verifyEvery > 0 && seed % job.verifyEvery === 0
@@ -28,6 +28,7 @@ function seeds(job: Extract<Job, { kind: 'seeds' }>): void {
 }
 
 function shrinkOne(job: Extract<Job, { kind: 'shrink' }>): void {
+  if (isShardProfile(job.profile)) return say({ kind: 'shrunk', shrunk: shrinkShards(drawShardPlan(job.profile, job.seed), job.runsMax) })
   const plan = drawPlan(job.protocol, job.seed, job.profile === null ? {} : { profile: job.profile })
   const { violation } = new Simulation(plan).run()
   if (violation === null) {
@@ -40,7 +41,7 @@ function shrinkOne(job: Extract<Job, { kind: 'shrink' }>): void {
 
 function planted({ bug, seedsMax }: Extract<Job, { kind: 'planted' }>, plant: Plant): void {
   const { id, protocol } = bug
-  const overrides = bug.profile === undefined ? {} : { profile: bug.profile }
+  const overrides = aimingAt(bug.profile)
   plant(id)
   try {
     for (let seed = 1; seed <= seedsMax; seed++) {

@@ -2,14 +2,14 @@
 import { Command, Option } from 'commander'
 import { fail, ok, type Result } from '../../../core/base'
 import type { ProtocolName } from '../../../core/machine'
-import { possibleProfiles, PROFILES, PROTOCOLS, type Profile } from '../../../sim'
+import { isShardProfile, possibleAims, PROFILES, PROTOCOLS, SHARD_PROFILES, type Aim } from '../../../sim'
 import { EXIT, type ExitCode } from '../exit-codes'
 import { failed, type Outcome } from '../outcome'
 import { parseInteger } from '../quantities'
 import type { PlantedBug } from './jobs'
 import { isClean, runNightly, type NightlyHost } from './nightly'
 import { jobsOf, runCampaign, runPlanted, SIM_LIMITS, type SimOptions } from './run'
-import { campaignInWords, drawnInWords, failureInWords, nightlyInWords, nightlyRunInWords, plantedInWords } from './words'
+import { campaignInWords, drawnInWords, failureInWords, mixedInWords, nightlyInWords, nightlyRunInWords, plantedInWords } from './words'
 import { writeTrace } from './trace'
 
 export interface SimEnvironment {
@@ -22,7 +22,7 @@ export interface SimEnvironment {
   /** Null in a build that has none. */
   readonly planted: readonly PlantedBug[] | null
   /** Seeds of bugs found before, by protocol; null in a build without the tests. */
-  readonly regressions: ((protocol: ProtocolName) => readonly { readonly seed: number; readonly profile: Profile | null }[]) | null
+  readonly regressions: ((protocol: ProtocolName) => readonly { readonly seed: number; readonly profile: Aim | null }[]) | null
 }
 
 interface Given {
@@ -34,7 +34,8 @@ interface Given {
   readonly json?: boolean
   readonly verify?: boolean
   readonly shrink?: boolean
-  readonly profile?: Profile
+  readonly profile?: Aim
+  readonly commit?: 'three-phase'
   readonly nightly?: boolean
   readonly planted?: boolean
   readonly id?: string
@@ -65,13 +66,14 @@ function parse(given: Given): Result<SimOptions, string> {
   const secondsMax = given.seconds === undefined ? ok(null) : parseInteger(given.seconds, 1, 7 * 86_400, 'number of seconds')
   if (!secondsMax.ok) return secondsMax
   const protocol = given.protocol ?? 'raft'
-  const profiles = possibleProfiles(protocol)
+  const profiles = possibleAims(protocol)
   if (given.profile !== undefined && !profiles.includes(given.profile)) {
     return fail('usage', `Plans of ${protocol} cannot aim at ${given.profile}.`, `Give --profile one of ${profiles.join(', ')}.`)
   }
+  if (given.commit !== undefined && given.profile !== 'transactions') return fail('usage', '--commit is for transactions.', 'Give --profile transactions too.')
   return ok({
     protocol, seed: seed.value, seeds: seeds.value, jobs: jobs.value, secondsMax: secondsMax.value,
-    isVerifying: given.verify === true, isShrinking: given.shrink ?? given.json !== true, profile: given.profile ?? null,
+    isVerifying: given.verify === true, isShrinking: given.shrink ?? given.json !== true, profile: given.commit ?? given.profile ?? null,
   })
 }
 
@@ -80,7 +82,8 @@ export function simCommand(environment: SimEnvironment, finish: (outcome: Outcom
     .addOption(new Option('--protocol <name>', 'which protocol').choices(PROTOCOLS))
     .option('--seeds <count>', 'how many seeds (100; 1 where --seed is given)').option('--seed <seed>', 'the first of them (1)')
     .option('--jobs <count>', 'threads', String(jobsOf(null))).option('--seconds <count>', 'begin no more seeds after so long')
-    .addOption(new Option('--profile <name>', 'what all plans aim at, in place of what each seed draws').choices(PROFILES))
+    .addOption(new Option('--profile <name>', 'what all plans aim at, in place of what each seed draws').choices([...PROFILES, ...SHARD_PROFILES]))
+    .addOption(new Option('--commit <kind>', 'with --profile transactions: only this kind of commit, and the story of a mixed outcome').choices(['three-phase']))
     .option('--nightly', 'the campaigns of every night, of one protocol or all, with one ledger for each; --seeds caps each campaign')
     .option('--verify', 'run every seed twice and compare the traces byte for byte').option('--shrink', 'make the first failing plan short (always, but with --json)')
     .option('--trace <file>', "write the seed's trace as NDJSON for etcd-io/raft's TLA+ trace validation").option('--json', 'print JSON')
@@ -92,6 +95,8 @@ export function simCommand(environment: SimEnvironment, finish: (outcome: Outcom
 Examples:
   $ quorate sim --protocol raft --seeds 1000
   $ quorate sim --protocol raft --seed 42
+  $ quorate sim --profile shards --seeds 1000
+  $ quorate sim --profile transactions --commit three-phase
   $ quorate sim --nightly --seeds 200
 ${EXIT_CODES_HELP}`)
 }
@@ -113,7 +118,7 @@ async function run(given: Given, environment: SimEnvironment): Promise<Outcome> 
   const exitCode: ExitCode = first === undefined && report.seeds > 0 ? EXIT.ok : EXIT.atRisk
   clear(environment, isJson)
   if (isJson) return { exitCode, stdout: `${JSON.stringify(shrunk === null ? report : { ...report, shrunk })}\n` }
-  const failure = first === undefined ? '' : `${failureInWords(value.protocol, first, value.profile, shrunk)}\n`
+  const failure = first === undefined ? mixedInWords(report, shrunk) : `${failureInWords(value.protocol, first, value.profile, shrunk)}\n`
   return { exitCode, stdout: `${campaignInWords(report)}\n${failure}` }
 }
 
@@ -147,7 +152,8 @@ async function nightly(given: Given, options: SimOptions, environment: SimEnviro
 }
 
 async function planted(given: Given, options: SimOptions, environment: SimEnvironment): Promise<Outcome> {
-  const bugs = (environment.planted ?? []).filter((bug) => (given.protocol === undefined || bug.protocol === given.protocol) && (given.id === undefined || bug.id === given.id))
+  const bugs = (environment.planted ?? []).filter(({ protocol, id, profile }) =>
+    (given.protocol ?? protocol) === protocol && (given.id ?? id) === id && (!isShardProfile(given.profile) || given.profile === profile))
   if (bugs.length === 0) return failed({ code: 'usage', message: 'There is no such planted bug.', hint: 'See test/simulation/planted.' })
   const isJson = given.json === true
   const report = await runPlanted(bugs, options.jobs, { workerFile: environment.workerFile, stop: environment.stop(), progress: () => undefined }, (outcome) => {

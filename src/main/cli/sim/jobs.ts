@@ -1,6 +1,6 @@
 /** What the command asks of its threads, and what they answer. */
 import type { ProtocolName } from '../../../core/machine'
-import type { Explanation, Profile, SeedOutcome, SimulationPlan, Violation } from '../../../sim'
+import type { Aim, Explanation, SeedOutcome, ShrunkShards, SimulationPlan, Violation } from '../../../sim'
 
 /** A bug planted in our own code that the simulator must find. */
 export interface PlantedBug {
@@ -11,12 +11,12 @@ export interface PlantedBug {
   /** What it should violate. */
   readonly violates: string
   /** What plans aim at while it is looked for; the ordinary swarm where absent. */
-  readonly profile?: Profile
+  readonly profile?: Aim
 }
 
 export type Job =
-  | { readonly kind: 'seeds'; readonly protocol: ProtocolName; readonly from: number; readonly count: number; readonly verifyEvery: number; readonly profile: Profile | null }
-  | { readonly kind: 'shrink'; readonly protocol: ProtocolName; readonly seed: number; readonly profile: Profile | null; readonly runsMax: number }
+  | { readonly kind: 'seeds'; readonly protocol: ProtocolName; readonly from: number; readonly count: number; readonly verifyEvery: number; readonly profile: Aim | null }
+  | { readonly kind: 'shrink'; readonly protocol: ProtocolName; readonly seed: number; readonly profile: Aim | null; readonly runsMax: number }
   | { readonly kind: 'planted'; readonly bug: PlantedBug; readonly seedsMax: number }
 
 export interface Shrunk {
@@ -32,6 +32,8 @@ export interface NotShrunk {
   readonly why: string
 }
 
+export type Shrinking = Shrunk | ShrunkShards | NotShrunk | null
+
 export interface PlantedOutcome {
   readonly id: string
   readonly protocol: ProtocolName
@@ -43,7 +45,7 @@ export interface PlantedOutcome {
 
 export type Answer =
   | { readonly kind: 'seed'; readonly outcome: SeedOutcome; readonly coreMs: number }
-  | { readonly kind: 'shrunk'; readonly shrunk: Shrunk | null }
+  | { readonly kind: 'shrunk'; readonly shrunk: Shrunk | ShrunkShards | null }
   | { readonly kind: 'planted'; readonly outcome: PlantedOutcome }
   | { readonly kind: 'broke'; readonly message: string }
   /** The job is done; the next one may come. */

@@ -1,7 +1,7 @@
 /** `--nightly`: the list of campaigns of each protocol, with one ledger over all of them. */
 import type { ProtocolName } from '../../../core/machine'
-import { CampaignSummary, NIGHTLY, type CampaignReport, type Profile } from '../../../sim'
-import type { NotShrunk, Shrunk } from './jobs'
+import { CampaignSummary, nightlyOf, type Aim, type CampaignReport } from '../../../sim'
+import type { Shrinking } from './jobs'
 import { runCampaign, type SimHost, type SimOptions } from './run'
 
 export interface NightlyOptions extends Omit<SimOptions, 'protocol' | 'seeds' | 'profile'> {
@@ -12,11 +12,11 @@ export interface NightlyOptions extends Omit<SimOptions, 'protocol' | 'seeds' | 
 
 export interface NightlyRun {
   readonly name: string
-  readonly profile: Profile | null
+  readonly profile: Aim | null
   /** What the list asks for; `report.seeds` is what was run. */
   readonly seeds: number
   readonly report: CampaignReport
-  readonly shrunk: Shrunk | NotShrunk | null
+  readonly shrunk: Shrinking
 }
 
 export interface NightlyReport {
@@ -40,7 +40,7 @@ export const isClean = ({ joint }: NightlyReport): boolean => joint.violations.l
 export async function runNightly(options: NightlyOptions, host: NightlyHost, onReport: (report: NightlyReport) => void): Promise<readonly NightlyReport[]> {
   const reports: NightlyReport[] = []
   const endsAtMs = options.secondsMax === null ? null : performance.now() + options.secondsMax * 1000
-  let left = options.protocols.reduce((sum, protocol) => sum + NIGHTLY[protocol].length, 0)
+  let left = options.protocols.reduce((sum, protocol) => sum + nightlyOf(protocol).length, 0)
   // Each gets the same part of the time that is left, so that none is left out.
   const share = (): number | null => (endsAtMs === null ? null : Math.max(0, endsAtMs - performance.now()) / 1000 / left--)
   for (const protocol of options.protocols) {
@@ -58,7 +58,7 @@ async function runList(protocol: ProtocolName, options: NightlyOptions, host: Ni
   const runs: NightlyRun[] = []
   let fullAfterSeeds: number | null = null
   let coreSeconds = 0
-  const list = NIGHTLY[protocol]
+  const list = nightlyOf(protocol)
   for (const [at, { name, profile, seeds }] of list.entries()) {
     if (host.stop.aborted) break
     const { report, shrunk } = await runCampaign(

@@ -1,8 +1,8 @@
 /** Campaigns over many seeds, and the search for planted bugs, on several threads. */
 import { availableParallelism } from 'node:os'
-import { CampaignSummary, type CampaignReport, type Profile, type SeedOutcome } from '../../../sim'
+import { CampaignSummary, type Aim, type CampaignReport, type SeedOutcome } from '../../../sim'
 import type { ProtocolName } from '../../../core/machine'
-import type { Job, NotShrunk, PlantedBug, PlantedOutcome, Shrunk } from './jobs'
+import type { Job, PlantedBug, PlantedOutcome, Shrinking } from './jobs'
 import { runPool } from './pool'
 
 export const SIM_LIMITS = {
@@ -27,7 +27,7 @@ export interface SimOptions {
   readonly secondsMax: number | null
   readonly isVerifying: boolean
   readonly isShrinking: boolean
-  readonly profile: Profile | null
+  readonly profile: Aim | null
 }
 
 export interface SimHost {
@@ -40,7 +40,7 @@ export interface SimHost {
 export interface CampaignResult {
   readonly report: CampaignReport
   /** Of the first violation, where it was asked for. */
-  readonly shrunk: Shrunk | NotShrunk | null
+  readonly shrunk: Shrinking
 }
 
 export const jobsOf = (asked: number | null): number => Math.max(1, Math.min(asked ?? 2, SIM_LIMITS.jobsMax, Math.max(1, availableParallelism())))
@@ -56,7 +56,7 @@ function* seedJobs(options: SimOptions): Generator<Job> {
 export async function runCampaign(
   options: SimOptions, host: SimHost, onOutcome: (outcome: SeedOutcome) => void = () => undefined, onEnd?: (report: CampaignReport) => void,
 ): Promise<CampaignResult> {
-  const summary = new CampaignSummary(options.protocol)
+  const summary = new CampaignSummary(options.protocol, options.profile)
   const jobs = seedJobs(options)
   const begun = performance.now()
   let coreMs = 0
@@ -75,14 +75,14 @@ export async function runCampaign(
   })
   const report = summary.report(performance.now() - begun, coreMs)
   onEnd?.(report)
-  const first = report.violations[0]
+  const first = report.violations[0] ?? (options.profile === 'three-phase' ? report.mixedOutcomes?.[0] : undefined)
   if (first === undefined || !options.isShrinking || first.invariant === 'Determinism' || host.stop.aborted) return { report, shrunk: null }
   host.progress(`shrinking seed ${first.seed}`)
   return { report, shrunk: await shrinkOne(options, first.seed, host) }
 }
 
-async function shrinkOne({ protocol, profile }: SimOptions, seed: number, host: SimHost): Promise<Shrunk | NotShrunk | null> {
-  let shrunk: Shrunk | NotShrunk | null = null
+async function shrinkOne({ protocol, profile }: SimOptions, seed: number, host: SimHost): Promise<Shrinking> {
+  let shrunk: Shrinking = null
   let job: Job | null = { kind: 'shrink', protocol, seed, profile, runsMax: SIM_LIMITS.shrinkRunsMax }
   await runPool({
     workerFile: host.workerFile, jobs: 1, stop: host.stop,

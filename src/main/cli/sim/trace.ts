@@ -1,13 +1,13 @@
 /** `quorate sim --trace FILE`. */
 import { writeFileSync } from 'node:fs'
-import { drawPlan, raftTraceOf } from '../../../sim'
+import { drawPlan, isShardProfile, raftTraceOf } from '../../../sim'
 import { EXIT } from '../exit-codes'
 import { failed, type Outcome } from '../outcome'
 import type { SimOptions } from './run'
 
 export function writeTrace({ protocol, seed, profile }: SimOptions, file: string): Outcome {
-  const lines = raftTraceOf(drawPlan(protocol, seed, profile === null ? {} : { profile }))
-  if (lines === null) return failed({ code: 'usage', message: 'The trace is of Raft only.', hint: 'Give --protocol raft.' })
+  const lines = isShardProfile(profile) ? null : raftTraceOf(drawPlan(protocol, seed, profile === null ? {} : { profile }))
+  if (lines === null) return failed({ code: 'usage', message: 'The trace is of Raft only, with one group.', hint: 'Give --protocol raft.' })
   try {
     writeFileSync(file, `${lines.join('\n')}\n`)
   } catch (error) {

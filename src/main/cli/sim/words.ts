@@ -1,8 +1,10 @@
 /** A campaign, a seed and a failure, for people. */
 import { isPackaged } from '../../installed'
-import { drawPlan, faultInWords, possibleCells, type CampaignReport, type CampaignViolation, type Profile, type SimulationPlan } from '../../../sim'
+import {
+  drawPlan, drawShardPlan, faultInWords, isShardProfile, possibleCells, shardPlanInWords, storyOf, type Aim, type CampaignReport, type CampaignViolation, type SimulationPlan,
+} from '../../../sim'
 import type { ProtocolName } from '../../../core/machine'
-import type { NotShrunk, PlantedOutcome, Shrunk } from './jobs'
+import type { PlantedOutcome, Shrinking } from './jobs'
 import type { NightlyReport, NightlyRun } from './nightly'
 
 const count = (value: number): string => Math.round(value).toLocaleString('en-US')
@@ -10,7 +12,7 @@ const seconds = (value: number): string => (value >= 3600 ? `${(value / 3600).to
 const share = (value: number): string => `${Math.round(value * 1000) / 10} %`
 const at = (ms: number): string => `${(ms / 1000).toFixed(3).padStart(9)} s`
 
-export function replayCommand(protocol: ProtocolName, seed: number, profile: Profile | null): string {
+export function replayCommand(protocol: ProtocolName, seed: number, profile: Aim | null): string {
   return `${isPackaged ? 'quorate sim' : 'npm run sim --'} --protocol ${protocol} --seed ${seed}${profile === null ? '' : ` --profile ${profile}`}`
 }
 
@@ -65,7 +67,7 @@ export function campaignInWords(report: CampaignReport): string {
   const { counts, linearizability: verdicts, coverage } = report
   const deeds = Object.entries(coverage.deeds).map(([deed, times]) => `${deed} ${count(times)}`)
   return [
-    ...ledger(report), '',
+    ...(report.mixedOutcomes ? [] : [...ledger(report), '']),
     `happened    ${deeds.join(' · ')}`,
     `never       ${coverage.missing.length === 0 ? 'nothing is missing' : coverage.missing.join(' · ')}`, '',
     `seeds       ${count(report.seeds)}, ${count(report.verified)} of them run twice and equal byte for byte`,
@@ -105,11 +107,23 @@ export function nightlyInWords({ protocol, runs, joint, fewest, fullAfterSeeds }
   ].join('\n')
 }
 
-export function failureInWords(protocol: ProtocolName, violation: CampaignViolation, profile: Profile | null, shrunk: Shrunk | NotShrunk | null): string {
-  const lines = [
-    '', `seed ${violation.seed} violates ${violation.invariant} (${violation.source})`, `  ${violation.message}`, `  replay: ${replayCommand(protocol, violation.seed, profile)}`,
-  ]
+export function failureInWords(protocol: ProtocolName, violation: CampaignViolation, profile: Aim | null, shrunk: Shrinking): string {
+  return findingInWords(`seed ${violation.seed} violates ${violation.invariant} (${violation.source})`, protocol, violation, profile, shrunk)
+}
+
+/** Returns the first mixed outcome of three-phase commit, or nothing if the campaign had none. */
+export function mixedInWords({ mixedOutcomes = [], seeds }: CampaignReport, shrunk: Shrinking): string {
+  const [first] = mixedOutcomes
+  if (first === undefined) return ''
+  const head = `In ${count(mixedOutcomes.length)} of ${count(seeds)} seeds three-phase commit had a mixed outcome, as the theory says (Skeen 1981): it is correct only while\n` +
+    `message delays are bounded, and in these plans they were not. This is no violation. The first is seed ${first.seed}:`
+  return `${findingInWords(head, 'raft', first, first.profile, shrunk)}\n`
+}
+
+function findingInWords(head: string, protocol: ProtocolName, { seed, message }: CampaignViolation, profile: Aim | null, shrunk: Shrinking): string {
+  const lines = ['', head, `  ${message}`, `  replay: ${replayCommand(protocol, seed, profile)}`]
   if (shrunk === null) return lines.join('\n')
+  if ('story' in shrunk) return [...lines, '', `shrunk in ${shrunk.runs} runs`, ...shardPlanInWords(shrunk.plan), '', 'what leads to it', ...shrunk.story].join('\n')
   if ('why' in shrunk) return [...lines, '', `It could not be made shorter, since the simulator broke: ${shrunk.why}`].join('\n')
   return [
     ...lines, '', `shrunk in ${shrunk.runs} runs: ${shrunk.steps.join(', ') || 'nothing could be left out'}`, ...scheduleInWords(shrunk.plan), '',
@@ -121,5 +135,9 @@ export function plantedInWords({ id, caught, invariant, seeds }: PlantedOutcome)
   return caught ? `✓ ${id.padEnd(44)} ${invariant ?? ''} after ${count(seeds)} seed${seeds === 1 ? '' : 's'}` : `✗ ${id.padEnd(44)} not caught in ${count(seeds)} seeds`
 }
 
-export const drawnInWords = (protocol: ProtocolName, seed: number, profile: Profile | null): string =>
-  planInWords(drawPlan(protocol, seed, profile === null ? {} : { profile }))
+/** Returns what the seed drew. Of a sharded cluster it also tells the story. */
+export function drawnInWords(protocol: ProtocolName, seed: number, profile: Aim | null): string {
+  if (!isShardProfile(profile)) return planInWords(drawPlan(protocol, seed, profile === null ? {} : { profile }))
+  const plan = drawShardPlan(profile, seed)
+  return [...shardPlanInWords(plan), '', 'what happens', ...storyOf(plan)].join('\n')
+}

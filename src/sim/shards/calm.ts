@@ -1,0 +1,16 @@
+/** The plan in which nothing happens but what the caller adds: for stories, and as the base of drawn plans. */
+import type { ShardOverrides, ShardPlan, ShardProfile } from './plan'
+
+/** By this time the groups of a calm plan have leaders. */
+export const STARTED_MS = 1_200
+
+export const calmPlan = (profile: ShardProfile, seed: number, asked: ShardOverrides = {}): ShardPlan => ({
+  profile, seed, nodes: 5, groups: 2, commit: 'two-phase', durationMs: 4_000, livenessMs: 120_000,
+  timing: { tickMs: 100, electionTicks: 4, heartbeatTicks: 2 },
+  synchrony: { kind: 'synchronous', deltaMs: 10 },
+  network: { delay: { shape: 'uniform', minMs: 1, meanMs: 4 }, lossShare: 0, duplicationShare: 0, reorderingShare: 0, clogShare: 0, clogMs: 0 },
+  disk: { flushMinMs: 0.5, flushMeanMs: 1, sectorBytes: 512, tornShare: 0.5, capacityBytes: 64 * 1024 * 1024 },
+  clocks: [], snapshotAfterEntries: 10_000, pageBytes: 16 * 1024, changes: [], faults: [],
+  ...asked,
+  workload: { clients: 0, thinkMs: 100, patienceMs: 4_000, keys: 3, mix: {}, filled: { keys: 0, prefix: 'f' }, script: [], ...asked.workload },
+})
