@@ -30,7 +30,7 @@ async function picturesOf(page: Page, base: string, state: (typeof STATES)[numbe
     await chooseLanguage(page, language)
     await page.setViewportSize(size)
     await page.emulateMedia({ colorScheme })
-    for (const path of ['/', ...pagesOf({ isManaged: true }).map((name) => `${base}/${name}`), ...(hasAll ? STATELESS.map((name) => `/${name}`) : [])]) {
+    for (const path of ['/', ...pagesOf({ isManaged: true }, null).map((name) => `${base}/${name}`), ...(hasAll ? STATELESS.map((name) => `/${name}`) : [])]) {
       const name = path.split('/').at(-1) || 'overview'
       if (wanted?.includes(name) === false) continue
       await visit(page, path)

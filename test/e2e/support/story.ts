@@ -4,7 +4,7 @@ import type { Locator, Page } from '@playwright/test'
 import { expect } from './fixtures'
 import { screenshotPath } from './places'
 
-export type ClusterTab = 'Topology' | 'Health' | 'Consensus' | 'Replication' | 'Conflicts' | 'Incidents' | 'Events' | 'Lab'
+export type ClusterTab = 'Topology' | 'Shards' | 'Transactions' | 'Groups' | 'Health' | 'Consensus' | 'Replication' | 'Conflicts' | 'Incidents' | 'Events' | 'Lab'
 
 /** The state of the open cluster, in words. */
 export const sentence = (page: Page): Locator => page.locator('header p[role="status"] > span').last()

@@ -45,7 +45,7 @@ export const SHARDS_IN_ENGLISH = {
   'shards.leaderless': 'Group {groups} ({slots} of {total} slots) has no leader. | Groups {groups} ({slots} of {total} slots) have no leader.',
   'shards.unknown': 'The state of group {groups} ({slots} of {total} slots) is not known. | The state of groups {groups} ({slots} of {total} slots) is not known.',
   'shards.starting': 'Group {groups} is starting. | Groups {groups} are starting.',
-  'shards.moving': '{count} slot is moving. | {count} slots are moving.',
+  'shards.moving': 'A move of {count} slot is under way. | A move of {count} slots is under way.',
   'shards.configuration.spare': 'The configuration group can lose {canLose}.',
   'shards.configuration.edge': 'The configuration group cannot lose another member.',
   'shards.configuration.lost': 'The configuration group has no quorum: only locks and changes of the table have stopped.',

@@ -41,7 +41,7 @@ test('a lost configuration group costs locks and changes only', () => {
 
 test('a group that is being founded raises no alarm', () => {
   const founding = reworded(shop({ table: growing() }), (words, nodeId) => words.filter(({ groupId }) => groupId !== '5' || nodeId === 'n1'))
-  expect(told(founding, [shop()])).toEqual(['quorate', 'well', 'Writes go on. Each of 4 groups can lose 1. 42 slots are moving.'])
+  expect(told(founding, [shop()])).toEqual(['quorate', 'well', 'Writes go on. Each of 4 groups can lose 1. A move of 42 slots is under way.'])
   expect(events(shop(), founding)).toEqual(['Group 5 was added.', '42 slots begin to move.'])
   expect(events(founding, shop({ table: growing({ state: 'done' }, 3) }))).toEqual(['42 slots have moved from group 2 to group 5.'])
 })

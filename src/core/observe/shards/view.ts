@@ -1,6 +1,6 @@
 /** Slots, moves, transactions and sagas, merged over what the members of all groups say. */
 import { isUnknown, unknown, type GroupObservation, type Move, type ShardEntry, type ShardObservation } from '../../observation'
-import { SLOTS, slotsIn } from '../../shards'
+import { boundOf, slotsIn } from '../../shards'
 import type { Census, Placement } from '../group-table'
 import type { GroupBrief } from '../types'
 import { CONFIGURATION } from './rows'
@@ -83,7 +83,7 @@ export function shardsOf(census: Census, placement: Placement, briefs: readonly 
   const waits = reports.flatMap(({ said }) => said.lastWaitedMs ?? [])
   return {
     table, by, atMs, isStale: nowMs - atMs > staleAfterMs, configuration, groups, inDoubt,
-    bound: Math.ceil((11 * SLOTS) / (10 * Math.max(1, groups.filter(({ isLeaving }) => !isLeaving).length))),
+    bound: boundOf(Math.max(1, groups.filter(({ isLeaving }) => !isLeaving).length)),
     moves: table.moves.map((move) => moveOf(move, placement, stopped)),
     inDoubtCount: Math.max(inDoubt.length, ...reports.map(({ said }) => said.preparedCount)),
     lastWaitedMs: waits.length > 0 ? Math.max(...waits) : null,

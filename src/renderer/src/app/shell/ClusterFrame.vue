@@ -39,7 +39,7 @@ const store = computed(() => derivation.value?.store)
 const route = router.currentRoute
 const format = useFormat()
 const totals = computed(() => derivation.value?.totals)
-const tabs = computed(() => pagesOf(cluster.value, store.value !== undefined || route.value.name === 'conflicts', (totals.value?.total ?? 0) > 1 || route.value.name === 'groups'))
+const tabs = computed(() => pagesOf(cluster.value, derivation.value, route.value.name))
 /** These pages speak of one group. The group that the user chose goes with them from one to the other. */
 const OF_ONE_GROUP: readonly unknown[] = ['consensus', 'replication']
 const group = computed({
@@ -57,6 +57,7 @@ const group = computed({
       <div class="title">
         <h1>{{ cluster.name }}</h1>
         <span class="faint">{{ protocol ? t(`simulator.protocols.${protocol}`) : cluster.engine }}</span>
+        <span v-if="derivation?.shards" class="faint">{{ t('shards.shape', { nodes: derivation.topology.nodes.length }, derivation.shards.groups.length) }}</span>
         <Badge v-if="cluster.critical" tone="lost" outline>{{ t('shell.header.critical') }}</Badge>
         <StaleBadge v-if="stale" :at-ms="heardAtMs" :now-ms="time.viewMs" />
         <ClusterMenu :cluster="cluster" />
@@ -68,8 +69,9 @@ const group = computed({
       </p>
       <nav class="tabs" :aria-label="t('shell.tabs.label')">
         <RouterLink v-for="tab in tabs" :key="tab" class="tab" :to="{ name: tab, params: { clusterId }, query: group !== null && OF_ONE_GROUP.includes(tab) ? { group } : {} }">
-          {{ t(tab === 'groups' && totals ? `groups.tabs.${kindOf(totals)}` : `shell.tabs.${tab}`) }}<span v-if="tab === 'alerts' && open > 0" class="count">{{ open }}</span>
-          <span v-else-if="tab === 'groups' && totals" class="count plain">{{ format.number(totals.total) }}</span>
+          {{ t(tab === 'groups' && totals && !derivation?.shards ? `groups.tabs.${kindOf(totals)}` : `shell.tabs.${tab}`) }}<span v-if="tab === 'alerts' && open > 0" class="count">{{ open }}</span>
+          <span v-else-if="tab === 'groups' && totals && !derivation?.shards" class="count plain">{{ format.number(totals.total) }}</span>
+          <span v-else-if="tab === 'transactions' && derivation?.shards?.inDoubtCount" class="count">{{ derivation.shards.inDoubtCount }}</span>
           <span v-else-if="tab === 'conflicts' && store?.conflicts" class="count mild">{{ store.conflicts }}</span>
         </RouterLink>
       </nav>

@@ -25,8 +25,7 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
     if (!result.ok) toasts.fail(t('shell.failed.settings'), result.error)
   }
   const moments = useMoments()
-  const isLeaderless = computed(() => moments.liveMoment(clusterId.value ?? '')?.observations.some(({ groups }) => groups[0]?.store))
-  const pages = computed(() => pagesOf(clusters.byId(clusterId.value), isLeaderless.value, (moments.derivationOf(clusterId.value).value?.totals?.total ?? 0) > 1))
+  const pages = computed(() => pagesOf(clusters.byId(clusterId.value), moments.derivationOf(clusterId.value).value))
 
   useKeys(() => t('shell.keys.window'), (): KeyBinding[] => [
     { keys: 'Mod+Shift+P', text: t('shell.keys.palette'), everywhere: true, run: open.openPalette },

@@ -2,6 +2,7 @@
 /** Asks before the members are changed: what it does, and how many failures the cluster takes before and after. */
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import type { Losses } from '../../../../contract/shards'
 import type { TopologyNode } from '../../../../core/observe/types'
 import type { Result } from '../../../../core/base'
 import type { MemberKind } from '../../../../core/machine'
@@ -21,9 +22,11 @@ const named = computed(() => (asking.value && 'nodeId' in asking.value && asking
 const wording = computed(() => (asking.value?.kind === 'transfer' && asking.value.nodeId === null ? 'transferAny' : (asking.value?.kind ?? 'add')))
 const isFixed = computed(() => !canChangeMembers(props.sandbox.protocol.value))
 const described = computed(() => PROTOCOLS[props.sandbox.protocol.value ?? 'raft'])
+const isSharded = computed(() => props.sandbox.state.value?.shards !== undefined)
 const hasLearners = computed(() => described.value.members.includes('learner'))
 const text = computed(() => {
   if (asking.value?.kind === 'refill' && isFixed.value) return described.value.leaderless ? 'refillStore' : 'refillSame'
+  if (asking.value?.kind === 'add' && isSharded.value) return 'addSharded'
   const inOrder: Partial<Record<string, string>> = { transfer: 'transferFirst', replace: 'replaceInOrder', refill: 'replaceInOrder' }
   return (hasLearners.value ? undefined : inOrder[asking.value?.kind ?? '']) ?? wording.value
 })
@@ -51,10 +54,11 @@ const joinsAs = computed<MemberKind>({
 })
 const doneWording = computed(() => {
   if (asking.value?.kind !== 'add') return asking.value?.kind ?? 'add'
-  return joinsAs.value === 'witness' ? 'addWitness' : hasLearners.value ? 'add' : 'replace'
+  return joinsAs.value === 'witness' ? 'addWitness' : hasLearners.value && !isSharded.value ? 'add' : 'replace'
 })
 const tolerates = computed(() => {
-  if (consequence.value === null) return []
+  // Each group of a sharded cluster has a margin of its own.
+  if (consequence.value === null || isSharded.value) return []
   const { now, after } = consequence.value
   const voters = (n: number): string => t('lab.members.voters', { n }, n)
   return [{ ...now, when: `${t('lab.members.now')}: ${voters(now.voters)}, ${t('lab.members.answering', { n: now.answering })}` }, { ...after, when: `${t('lab.members.after')}: ${voters(after.voters)}` }]
@@ -63,6 +67,21 @@ const warnings = computed(() => (consequence.value === null ? [] : asking.value?
   ...(consequence.value.silent.length > 0 ? [t('lab.members.unanswered', { names: consequence.value.silent.join(', ') })] : []),
   ...(consequence.value.after.canLose < 1 ? [t('lab.members.small')] : []),
 ]))
+const losses = shallowRef<Losses | null>(null)
+watch(() => asking.value?.kind, async (kind) => {
+  const result = kind === 'recover' && isSharded.value ? await props.sandbox.losses() : null
+  losses.value = result?.ok ? result.value : null
+}, { immediate: true })
+const ofShards = computed(() => {
+  const kind = asking.value?.kind ?? ''
+  if (losses.value === null) return isSharded.value && ['transfer', 'remove'].includes(kind) ? [t(`shards.members.${kind}`)] : []
+  const { groups, halfDone, hasMore } = losses.value
+  return [
+    ...groups.filter(({ survivor }) => survivor === null).map(({ group, slots }) => t('shards.members.emptied', { group, n: slots })),
+    ...halfDone.map(({ id, keys, keyCount }) => t('shards.members.halfDone', { id, keys: [...keys, ...(keyCount > keys.length ? ['…'] : [])].join(', ') })),
+    ...(hasMore ? [t('shards.members.more')] : []),
+  ]
+})
 /** The member may hold the only copy of acknowledged writes, and cannot hand them on. */
 const risksWrites = computed(() => {
   const [what, state] = [asking.value, props.sandbox.state.value]
@@ -87,11 +106,11 @@ function call(what: Asking): Promise<Result<{ readonly nodeId: string } | null>>
   <PlanDialog
     v-if="asking" :title="t(`lab.members.titles.${wording}`, { name: named, cluster })" :text="t(`lab.members.texts.${text}`)" :confirm="t(`lab.members.confirms.${asking.kind}`)"
     :type-name="asking.kind === 'recover' || critical || risksWrites ? cluster : undefined" :tolerates="tolerates"
-    :warnings="risksWrites ? [t('leaderless.givenUp', { name: named }), ...warnings] : warnings" :run="() => call(asking ?? { kind: 'add' })"
+    :warnings="risksWrites ? [t('leaderless.givenUp', { name: named }), ...warnings] : [...warnings, ...ofShards]" :run="() => call(asking ?? { kind: 'add' })"
     :failed="t(`lab.members.failed.${asking.kind}`, { name: named })" :done="(changed) => t(`lab.members.done.${doneWording}`, { name: changed ? nameOf(changed.nodeId) : named })" @close="asking = null"
   >
     <template v-if="asking.kind === 'add' || asking.kind === 'replace'" #default="{ busy }">
-      <Field v-if="asking.kind === 'add' && described.members.length > 1" class="choice" :label="t('lab.members.joinsAs')" :hint="t(`lab.members.${described.configurationGroup ? 'joinsInOrder' : 'joins'}.${joinsAs}`)">
+      <Field v-if="asking.kind === 'add' && described.members.length > 1 && !isSharded" class="choice" :label="t('lab.members.joinsAs')" :hint="t(`lab.members.${described.configurationGroup ? 'joinsInOrder' : 'joins'}.${joinsAs}`)">
         <Segmented v-model="joinsAs" :label="t('lab.members.joinsAs')" :options="described.members.map((value) => ({ value, text: t(`lab.members.kinds.${value}`) }))" :disabled="busy" />
       </Field>
       <Field v-if="isOnHosts" class="choice" :label="t('hosts.newNode.host')" :hint="t(`hosts.newNode.${asking.kind}`)"><TextInput v-model="host" mono placeholder="db4=10.0.0.8" :maxlength="1024" /></Field>

@@ -26,13 +26,13 @@ export const canChangeMembers = (protocol: ProtocolName | null): boolean => supp
 /** There is somebody who can hand the lead on. Without one the group has to elect first. */
 export const isLed = (members: readonly Member[]): boolean => members.some((member) => member.role === 'leader' && answers(member))
 
-/** What can be asked about one member, the gentle first. */
-export function memberActionsFor(member: Member, members: readonly Member[], protocol: ProtocolName | null): readonly MemberAction[] {
+/** What can be asked about one member, the gentle first. A sharded cluster chooses its voters itself. */
+export function memberActionsFor(member: Member, members: readonly Member[], protocol: ProtocolName | null, isSharded = false): readonly MemberAction[] {
   // Where the members are fixed, a damaged one comes back under its own name.
   if (!canChangeMembers(protocol)) return protocol !== null && member.reachability === 'damaged' ? ['refill'] : []
   const canLead = isLed(members) && member.voter && member.role !== 'leader' && member.role !== 'witness' && answers(member)
   const lead: readonly MemberAction[] = canLead ? ['lead'] : []
-  const promote: readonly MemberAction[] = member.voter || !PROTOCOLS[protocol ?? 'raft'].members.includes('learner') ? [] : ['promote']
+  const promote: readonly MemberAction[] = member.voter || isSharded || !PROTOCOLS[protocol ?? 'raft'].members.includes('learner') ? [] : ['promote']
   const anew = member.reachability === 'damaged' ? 'refill' : 'replace'
   return [...lead, ...promote, anew, ...(members.length > 1 ? (['remove'] as const) : [])]
 }

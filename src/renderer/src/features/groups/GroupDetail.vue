@@ -8,8 +8,8 @@ import FenceChip from '../../composables/fence/FenceChip.vue'
 import { useGroupView } from '../../composables/groups/useGroupView'
 import NeedMark from '../../composables/ranking/NeedMark.vue'
 import StateSentence from '../../composables/ranking/StateSentence.vue'
+import MemberMark from '../../composables/groups/MemberMark.vue'
 import { FailureNotice, LoadingState } from '../../ui'
-import MemberMark from './MemberMark.vue'
 
 const PLACES = ['last', 'committed', 'applied'] as const
 

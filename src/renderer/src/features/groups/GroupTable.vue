@@ -8,8 +8,8 @@ import type { GroupBrief } from '../../../../core/observe'
 import { useFailure, useFormat, useSentence } from '../../composables'
 import { namesWidthPx, shortNames } from '../../composables/format/names'
 import NeedMark from '../../composables/ranking/NeedMark.vue'
+import MemberMark from '../../composables/groups/MemberMark.vue'
 import { FailureNotice } from '../../ui'
-import MemberMark from './MemberMark.vue'
 import { useGroupRows, type Filter } from './useGroupRows'
 
 const ROW_PX = 34
@@ -17,7 +17,7 @@ const HEAD_PX = 30
 /** More members than this share one column. */
 const COLUMNS_MAX = 9
 
-const props = defineProps<{ clusterId: string; kind: GroupKind; filter: Filter; members: readonly { readonly id: string; readonly name: string }[]; chosen: string | null }>()
+const props = defineProps<{ clusterId: string; kind: GroupKind; isSharded: boolean; filter: Filter; members: readonly { readonly id: string; readonly name: string }[]; chosen: string | null }>()
 const emit = defineEmits<{ open: [groupId: string] }>()
 const { t } = useI18n()
 const [format, say, tellFailure, id] = [useFormat(), useSentence(), useFailure(), useId()]
@@ -85,7 +85,7 @@ defineExpose({ focus: () => scroller.value?.focus() })
         >
           <span v-if="!row" class="faint" role="gridcell">…</span>
           <template v-else>
-            <span role="rowheader" :title="row.groupId"><b>{{ row.groupId }}</b> <small v-if="row.kind !== kind">{{ say({ key: `group.noun.${row.kind}`, parameters: {} }) }}</small></span>
+            <span role="rowheader" :title="row.groupId"><b>{{ row.groupId }}</b> <small v-if="row.kind !== kind && !isSharded">{{ say({ key: `group.noun.${row.kind}`, parameters: {} }) }}</small></span>
             <span v-for="column of columns" :key="column.id" class="middle" role="gridcell">
               <MemberMark v-for="member of row.members.filter(({ nodeId }) => nodeId === column.id)" :key="member.nodeId" :member="member" />
             </span>

@@ -3,18 +3,18 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Lock } from 'lucide-vue-next'
+import type { GroupKind } from '../../../../core/observation'
 import type { GroupTotals, TopologyNode } from '../../../../core/observe'
 import { useFormat } from '../../composables'
-import { kindOf } from '../../composables/groups/noun'
 import { StateMark } from '../../ui'
 
-const props = defineProps<{ nodes: readonly TopologyNode[]; totals: GroupTotals }>()
+const props = defineProps<{ nodes: readonly TopologyNode[]; totals: GroupTotals; kind: GroupKind }>()
 const { t } = useI18n()
 const format = useFormat()
 const cards = computed(() => props.nodes.map(({ id, name, reachability, stale }) => {
   const { groups = 0, leads = 0, neededBy = 0 } = props.totals.members.find(({ nodeId }) => nodeId === id) ?? {}
   const state = stale ? 'unknown' as const : reachability === 'ok' ? 'quorate' as const : 'no-quorum' as const
-  const needs = t('groups.cards.needed', { count: format.value.number(neededBy), nouns: t(`groups.nouns.${kindOf(props.totals)}`, neededBy) }, neededBy)
+  const needs = t('groups.cards.needed', { count: format.value.number(neededBy), nouns: t(`groups.nouns.${props.kind}`, neededBy) }, neededBy)
   return { id, name, groups, leads, state, isNeeded: state === 'quorate' && neededBy > 0, advice: state !== 'quorate' ? t('groups.cards.silent') : neededBy > 0 ? needs : t('groups.cards.free') }
 }))
 </script>

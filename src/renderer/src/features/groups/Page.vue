@@ -18,7 +18,7 @@ const { t } = useI18n()
 const [route, router, format] = [useRoute(), useRouter(), useFormat()]
 const derivation = useDerivation(() => props.clusterId)
 const totals = computed(() => derivation.value?.totals)
-const kind = computed(() => (totals.value ? kindOf(totals.value) : 'data'))
+const kind = computed(() => (totals.value && !derivation.value?.shards ? kindOf(totals.value) : 'data'))
 const members = useSteady(() => (derivation.value?.topology.nodes ?? []).map(({ id, name }) => ({ id, name })))
 const filter = shallowRef<Filter>({ text: '', only: null, order: 'worst' })
 const change = (part: Partial<Filter>): void => { filter.value = { ...filter.value, ...part } }
@@ -43,7 +43,7 @@ useKeys(() => t(`groups.tabs.${kind.value}`), () => [
   <LoadingState v-if="!derivation" class="page" />
   <EmptyState v-else-if="!totals" :title="t('groups.single')" />
   <div v-else class="page">
-    <MemberCards :nodes="derivation.topology.nodes" :totals="totals" />
+    <MemberCards :nodes="derivation.topology.nodes" :totals="totals" :kind="kind" />
     <div class="bar">
       <div class="chips" role="group" :aria-label="t('groups.chips.label')">
         <button v-for="{ only, count } of chips" :key="only ?? ''" type="button" class="chip" :aria-pressed="filter.only === only" @click="change({ only })">
@@ -56,7 +56,7 @@ useKeys(() => t(`groups.tabs.${kind.value}`), () => [
         @update:model-value="change({ text: $event })" @enter="table?.focus()"
       />
     </div>
-    <GroupTable ref="table" :cluster-id="clusterId" :kind="kind" :filter="filter" :members="members" :chosen="chosen" @open="choose" />
+    <GroupTable ref="table" :cluster-id="clusterId" :kind="kind" :is-sharded="derivation.shards !== undefined" :filter="filter" :members="members" :chosen="chosen" @open="choose" />
     <Teleport v-if="chosen !== null" defer :to="DRAWER_TARGET"><GroupDetail :cluster-id="clusterId" :group-id="chosen" /></Teleport>
   </div>
 </template>

@@ -19,8 +19,9 @@ const operation = computed(() => {
   return isUnderWay(last) || (last?.phase === 'failed' && (last.kind !== 'options' || outdatedIn(props.state).length > 0)) ? last : null
 })
 const cancellable = computed(() => CANCELLABLE.find((kind) => kind === operation.value?.kind))
-const all = computed(() => operation.value?.steps.length ?? 0)
-const done = computed(() => operation.value?.steps.filter(({ step }) => step === 'done').length ?? 0)
+const slots = computed(() => (operation.value?.steps.length === 0 ? operation.value.shards : undefined))
+const all = computed(() => slots.value?.slots ?? operation.value?.steps.length ?? 0)
+const done = computed(() => slots.value?.slotsMoved ?? operation.value?.steps.filter(({ step }) => step === 'done').length ?? 0)
 const titleOf = ({ kind, phase, steps: [first, second] }: Operation): string =>
   t(`operations.phases.${phase}`, { what: t(`operations.kinds.${kind}`, { name: first?.nodeId ?? '', old: second?.nodeId ?? '' }) })
 watch(() => props.state.operation, (now, before) => {
@@ -35,7 +36,7 @@ watch(() => props.state.operation, (now, before) => {
     <FailureNotice v-if="operation.failure" :words="tellFailure(operation.failure)" :title="titleOf(operation)" />
     <template v-else>
       <div class="line">
-        <p role="status">{{ titleOf(operation) }} <span v-if="all > 0">{{ t('operations.progress', { done, all }) }}</span></p>
+        <p role="status">{{ titleOf(operation) }} <span v-if="all > 0">{{ slots ? t('shards.moves.moved', { moved: done, all }) : t('operations.progress', { done, all }) }}</span></p>
         <Button v-if="cancellable" size="s" :disabled="disabled || operation.phase !== 'running'" :busy="busy" @press="emit('cancel', cancellable)">{{ t('operations.cancel') }}</Button>
       </div>
       <Progress :label="t('operations.label')" :value="all > 0 ? done : null" :max="all" />

@@ -37,7 +37,7 @@ const canHandOn = computed(() => !notRunning.value && isLed(topologyNodes.value)
 const changeable = computed(() => canChangeMembers(props.sandbox.protocol.value) && phase.value !== 'stopped')
 function memberActions(nodeId: string): readonly MemberAction[] {
   const node = topologyNodes.value.find((each) => each.id === nodeId)
-  return node && phase.value === 'running' && !isBusy.value ? memberActionsFor(node, topologyNodes.value, props.sandbox.protocol.value) : []
+  return node && phase.value === 'running' && !isBusy.value ? memberActionsFor(node, topologyNodes.value, props.sandbox.protocol.value, props.sandbox.state.value?.shards !== undefined) : []
 }
 
 const askingOptions = ref<'change' | 'goOn' | null>(null)
@@ -80,7 +80,7 @@ async function remove(): Promise<void> {
       <template v-if="changeable">
         <Button :disabled="notRunning || isBusy" @press="asking = { kind: 'add' }"><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('lab.members.add') }}</Button>
         <Button v-if="supports(sandbox.protocol.value, 'transfer-leadership')" :disabled="!canHandOn" @press="asking = { kind: 'transfer', nodeId: null }"><template #icon><Shuffle :size="14" aria-hidden="true" /></template>{{ t('lab.members.transfer') }}</Button>
-        <Button v-if="derivation?.state === 'no-quorum' && supports(sandbox.protocol.value, 'recover')" variant="danger" :disabled="notRunning" @press="asking = { kind: 'recover' }"><template #icon><LifeBuoy :size="14" aria-hidden="true" /></template>{{ t('lab.members.recover') }}</Button>
+        <Button v-if="(derivation?.state === 'no-quorum' || derivation?.shards?.configuration.state === 'lost') && supports(sandbox.protocol.value, 'recover')" variant="danger" :disabled="notRunning" @press="asking = { kind: 'recover' }"><template #icon><LifeBuoy :size="14" aria-hidden="true" /></template>{{ t('lab.members.recover') }}</Button>
       </template>
       <span class="space" />
       <Button variant="danger" :disabled="held" @press="confirming = true"><template #icon><Trash2 :size="14" aria-hidden="true" /></template>{{ t('lab.life.delete') }}</Button>

@@ -39,7 +39,7 @@ export function useTopologyActions(sandbox: Sandbox, nameOf: (id: string) => str
       const state = sandbox.processes.value.get(target.node)
       if (!state) return []
       const node = nodes().find((each) => each.id === target.node)
-      const asked = node ? memberActionsFor(node, nodes(), sandbox.protocol.value) : []
+      const asked = node ? memberActionsFor(node, nodes(), sandbox.protocol.value, sandbox.state.value?.shards !== undefined) : []
       return [
         ...actionsFor(state).map((action) => ({ id: action, text: t(`sandbox.actions.${action}`), danger: isHarsh(action) })),
         ...liesFor(sandbox, target.node, t),

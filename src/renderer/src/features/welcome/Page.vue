@@ -4,6 +4,7 @@ import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { CREATE_TIMEOUT_MS } from '../../../../contract/sandbox'
+import { SHARD_NODES_MIN } from '../../../../contract/shards'
 import type { Failure } from '../../../../core/base'
 import type { ProtocolName } from '../../../../core/machine'
 import { changedOptions, countsMembers, OPTION_NAMES, OPTIONS, PROTOCOL_NAMES, PROTOCOLS, toleratedBy, witnessesMax } from '../../../../core/protocols'
@@ -13,6 +14,7 @@ import HostFields from './HostFields.vue'
 import { portIn, type ChosenHost } from './hosts'
 import ProtocolOptions from './ProtocolOptions.vue'
 import QuorumDrawing from './QuorumDrawing.vue'
+import ShardFields from './ShardFields.vue'
 
 const NAME_MAX = 60
 const { t } = useI18n()
@@ -36,13 +38,17 @@ watch(size, (nodes) => {
   runWith.value = { ...runWith.value, ...Object.fromEntries(over.map((option) => [option, 0])) }
 })
 const all = computed(() => size.value + witnesses.value)
-const tolerated = computed(() => toleratedBy({ protocol: protocol.value, nodes: size.value, witnesses: witnesses.value, options: runWith.value }))
+// Each group of a sharded cluster has three members, however many nodes there are.
+const tolerated = computed(() => toleratedBy({ protocol: protocol.value, nodes: sharding.value ? SHARD_NODES_MIN : size.value, witnesses: witnesses.value, options: runWith.value }))
 const isConsensus = computed(() => chosen.value.leaderless !== true && chosen.value.configurationGroup !== true)
 const sizeLabel = computed(() => t(isConsensus.value ? 'welcome.local.nodes' : 'welcome.local.members'))
-const tolerance = computed(() => (isConsensus.value ? t(`welcome.local.${chosen.value.mayLie ? 'lies' : 'tolerance'}.${size.value}`)
+const tolerance = computed(() => (sharding.value ? t('shards.create.tolerance') : isConsensus.value ? t(`welcome.local.${chosen.value.mayLie ? 'lies' : 'tolerance'}.${size.value}`)
   : t(`welcome.local.${chosen.value.leaderless ? 'mayFail' : 'mayFailInTurn'}`, { n: tolerated.value }, tolerated.value)))
 const place = ref<'here' | 'there'>(router.currentRoute.value.query['on'] === 'hosts' ? 'there' : 'here')
 const isThere = computed(() => place.value === 'there')
+const mayShard = computed(() => chosen.value.mayShard === true && size.value >= SHARD_NODES_MIN)
+const [shards, commit] = [ref(0), ref<'two-phase' | 'three-phase'>('two-phase')]
+const sharding = computed(() => (mayShard.value && shards.value > 0 ? { shards: shards.value, ...(!isThere.value && { commit: commit.value }) } : null))
 const chosenName = ref<string | null>(null)
 /** A name that is still free, until the user gives another. */
 const freeName = computed(() => {
@@ -86,7 +92,7 @@ async function start(): Promise<void> {
   const from = router.currentRoute.value.path
   const options = changedOptions(protocol.value, {}, runWith.value)
   // Not tied to this page: it is gone as soon as the first cluster exists, which may be before the answer comes.
-  const result = await client.call('sandbox.create', { name: name.value.trim(), nodes: size.value, protocol: protocol.value, options, ...(witnesses.value > 0 && { witnesses: witnesses.value }), ...whereTo.value }, { timeoutMs: CREATE_TIMEOUT_MS })
+  const result = await client.call('sandbox.create', { name: name.value.trim(), nodes: size.value, protocol: protocol.value, options, ...(witnesses.value > 0 && { witnesses: witnesses.value }), ...sharding.value, ...whereTo.value }, { timeoutMs: CREATE_TIMEOUT_MS })
   busy.value = false
   const isStillHere = router.currentRoute.value.path === from
   if (!result.ok) {
@@ -94,7 +100,7 @@ async function start(): Promise<void> {
     if (!isStillHere) toasts.fail(failedTitle.value, result.error)
     return
   }
-  if (isStillHere) await router.push({ name: 'topology', params: { clusterId: result.value.id } })
+  if (isStillHere) await router.push({ name: sharding.value ? 'shards' : 'topology', params: { clusterId: result.value.id } })
   else toasts.show(t('welcome.started', { name: result.value.name }))
 }
 const failedTitle = computed(() => t(isThere.value ? 'hosts.form.failed' : 'welcome.failed'))
@@ -138,6 +144,7 @@ const startText = computed(() => {
         <Field v-if="witnessCounts.length > 1" :label="t('welcome.local.witnesses')" :hint="t('welcome.local.witnessesHint')">
           <Segmented v-model="witnesses" :label="t('welcome.local.witnesses')" :options="witnessCounts.map((value) => ({ value, text: String(value) }))" />
         </Field>
+        <ShardFields v-if="mayShard" v-model="shards" v-model:commit="commit" :is-on-hosts="isThere" />
         <ProtocolOptions v-model="runWith" :protocol="protocol" :nodes="size" />
         <FailureNotice v-if="failure" ref="notice" severity="critical" :words="failure && tellFailure(failure)" :title="failedTitle" />
         <div class="foot">

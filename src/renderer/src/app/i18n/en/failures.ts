@@ -73,6 +73,8 @@ export default {
 
   'nothing-to-do': { text: 'Nothing to change.', hint: 'Choose other values.' },
   'needs-yes': { text: 'Faults on other hosts need your consent.', hint: 'Agree to them, or probe without faults.' },
+  'not-sharded': { text: 'This cluster was created without shards.', hint: 'Create a new cluster with shards.' },
+  'no-table': { text: 'No member has told the table of slots.', hint: 'Start the cluster, then try again.' },
   'needs-agreement': { text: 'This needs members that agree on one order.', hint: 'Choose a weaker level, or a cluster with a leader.' },
   'level-refused': { text: 'This cluster cannot give that consistency level.', hint: 'Choose a weaker level.' },
   'needs-stop': { text: 'This option changes on all members at once, while the cluster is stopped.', hint: 'Stop the cluster, change it, and start it again.' },

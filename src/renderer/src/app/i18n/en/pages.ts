@@ -159,6 +159,7 @@ export default {
         promote: 'It votes from then on, whether or not it has caught up. Writes may have to wait for it.',
         transfer: 'The present leader brings it up to date and lets it stand for election at once. Writes pause for a moment.',
         transferAny: 'The present leader hands over to the voter that has the most of the log. Writes pause for a moment.',
+        addSharded: 'A new process joins the cluster. It holds no keys until you balance the groups on the page Shards.',
         recover: 'Only for a majority that will never come back. The members that answer go on without it, led by the one that holds the most. Writes that only the others held are lost, even those that were acknowledged. Members that do not answer are taken out for good, and their folders are removed. Witnesses are taken out too, since they hold no data. This is recorded in the events.',
       },
       confirms: { add: 'Add the node', remove: 'Remove it', promote: 'Make it a voter', replace: 'Replace it', refill: 'Refill it', transfer: 'Hand it over', recover: 'Recover, and accept the loss' },

@@ -5,7 +5,7 @@ export default {
     label: 'Clusters', overview: 'Overview', hosts: 'Hosts', add: 'Add a cluster', settings: 'Settings', palette: 'Commands',
     startLocal: 'Start a cluster', attach: 'Attach a cluster',
   },
-  tabs: { label: 'Pages of this cluster', topology: 'Topology', groups: 'Groups', health: 'Health', consensus: 'Consensus', replication: 'Replication', conflicts: 'Conflicts', alerts: 'Incidents', events: 'Events', lab: 'Lab' },
+  tabs: { label: 'Pages of this cluster', topology: 'Topology', groups: 'Groups', shards: 'Shards', transactions: 'Transactions', health: 'Health', consensus: 'Consensus', replication: 'Replication', conflicts: 'Conflicts', alerts: 'Incidents', events: 'Events', lab: 'Lab' },
   header: { critical: 'Critical', waiting: 'Waiting for the first answer of its members.', notFound: 'There is no such cluster.', notFoundHint: 'It may have been removed.', toOverview: 'Go to the overview' },
   menu: {
     label: 'Actions for {name}', rename: 'Rename', markCritical: 'Mark as critical', unmarkCritical: 'Remove the critical mark', stop: 'Stop the cluster', start: 'Start the cluster',

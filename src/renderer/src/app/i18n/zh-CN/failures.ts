@@ -75,6 +75,8 @@ export default {
 
   'nothing-to-do': { text: '已经是这样了。', hint: '请选择其他值。' },
   'needs-yes': { text: '在其他主机上制造故障需要你的同意。', hint: '请同意，或进行不带故障的探测。' },
+  'not-sharded': { text: '此集群创建时没有启用分片。', hint: '请新建一个带分片的集群。' },
+  'no-table': { text: '没有成员告知槽位表。', hint: '请先启动集群，然后重试。' },
   'needs-agreement': { text: '这需要成员就同一顺序达成一致。', hint: '请选择较弱的级别，或使用有领导者的集群。' },
   'level-refused': { text: '该集群无法提供这一一致性级别。', hint: '请选择较弱的级别。' },
   'needs-stop': { text: '这一项必须在没有成员运行时为全体一起更改。', hint: '请停止集群，更改后再启动。' },

@@ -8,7 +8,7 @@ export default {
     label: '集群', overview: '总览', hosts: '主机', add: '添加集群', settings: '设置', palette: '命令',
     startLocal: '启动集群', attach: '接入集群',
   },
-  tabs: { label: '此集群的页面', topology: '拓扑', groups: '组', health: '健康', consensus: '共识', replication: '复制', conflicts: '冲突', alerts: '事故', events: '事件', lab: '实验室' },
+  tabs: { label: '此集群的页面', topology: '拓扑', groups: '组', shards: '分片', transactions: '事务', health: '健康', consensus: '共识', replication: '复制', conflicts: '冲突', alerts: '事故', events: '事件', lab: '实验室' },
   header: { critical: '关键', waiting: '正在等待成员的首次应答。', notFound: '没有这个集群。', notFoundHint: '它可能已被移除。', toOverview: '前往总览' },
   menu: {
     label: '{name} 的操作', rename: '重命名', markCritical: '标记为关键集群', unmarkCritical: '取消关键标记', stop: '停止集群', start: '启动集群',

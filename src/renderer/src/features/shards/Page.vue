@@ -1,0 +1,112 @@
+<script setup lang="ts">
+/** Which group owns which slots at the moment of the time bar, what moves, and what a change would move. */
+import { computed, ref, shallowRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { ArrowRightLeft, Plus, Scale } from 'lucide-vue-next'
+import { isUnderWay } from '../../../../contract/operations'
+import type { ShardChange } from '../../../../contract/shards'
+import { isMoveOver } from '../../../../core/observe'
+import { slotOf } from '../../../../core/shards'
+import { useClusters, useCommands, useConsole, useDerivation, useRequest, useTime } from '../../composables'
+import { useSteady } from '../../composables/moments/useSteady'
+import { useSandbox } from '../../composables/sandbox/useSandbox'
+import { RING } from '../../composables/shards/ring'
+import ShardRing from '../../composables/shards/ShardRing.vue'
+import StoppedGroups from '../../composables/shards/StoppedGroups.vue'
+import { Button, EmptyState, LoadingState, Notice, Panel, StaleBadge, TextInput } from '../../ui'
+import GroupsTable from './GroupsTable.vue'
+import { withPlan } from './model'
+import MoveCard from './MoveCard.vue'
+import MoveDialog from './MoveDialog.vue'
+import PlanCard from './PlanCard.vue'
+
+const props = defineProps<{ clusterId: string }>()
+const { t } = useI18n()
+const [router, client, clusters, time] = [useRouter(), useConsole(), useClusters(), useTime()]
+const derivation = useDerivation(() => props.clusterId)
+const sandbox = useSandbox(props.clusterId)
+const name = computed(() => clusters.byId(props.clusterId)?.name ?? '')
+const shards = computed(() => derivation.value?.shards)
+const isStale = computed(() => shards.value?.isStale === true || derivation.value?.state === 'behind')
+const [sought, lit, movingTo] = [ref(''), ref<number | null>(null), ref<number | null>(null)]
+
+const change = shallowRef<ShardChange | null>(null)
+const planning = useRequest((signal, asked: ShardChange) => client.call('shards.plan', { clusterId: props.clusterId, change: asked }, { signal }))
+const starting = useRequest((signal, asked: ShardChange) => client.call('shards.change', { clusterId: props.clusterId, change: asked }, { signal }))
+const plan = computed(() => (change.value === null || planning.busy.value || planning.failure.value ? null : planning.value.value))
+const wasStarted = ref(false)
+function propose(asked: ShardChange): void {
+  [change.value, movingTo.value, wasStarted.value] = [asked, null, false]
+  void planning.run(asked)
+}
+async function start(): Promise<void> {
+  wasStarted.value = true
+  if (change.value !== null && (await starting.run(change.value))?.ok) change.value = null
+}
+// A plan holds for the table that it was made from, and for the present only.
+watch(() => shards.value?.table.version, () => change.value !== null && !wasStarted.value && propose(change.value))
+watch(() => time.isLive, () => (change.value = null))
+
+const shown = computed(() => (shards.value && plan.value?.refused === null && !starting.busy.value ? withPlan(shards.value, plan.value) : shards.value))
+const drawn = useSteady(() => ({ groups: (shown.value?.groups ?? []).map(({ id, slots, state }) => ({ id, slots, state })), moves: shown.value?.moves ?? [] }))
+const operation = computed(() => (time.isLive && isUnderWay(sandbox.state.value?.operation ?? null) ? sandbox.state.value?.operation : null))
+const cannotAct = computed(() => !sandbox.canAct.value || sandbox.state.value?.phase !== 'running')
+const cannotPlan = computed(() => cannotAct.value || Boolean(operation.value) || shards.value?.moves.every(isMoveOver) !== true)
+
+function choose(what: string, group: number): void {
+  if (what === 'move') movingTo.value = group
+  else if (what === 'remove') propose({ kind: 'remove', group })
+  else void router.push({ name: 'consensus', params: { clusterId: props.clusterId }, query: { group } })
+}
+useCommands(() => (cannotPlan.value ? [] : (['add', 'balance'] as const).map((kind) => ({ id: `shards.${kind}`, text: t(`shards.table.${kind}`), group: name.value, run: () => propose({ kind }) }))))
+</script>
+
+<template>
+  <LoadingState v-if="!derivation" class="page" />
+  <EmptyState v-else-if="!shards || !shown" :title="t('shards.none')" :text="t('shards.noneHint')" />
+  <div v-else class="page">
+    <Panel class="drawing" :heading="t('shards.ring.title')" :note="t('shards.ring.note')">
+      <template #tools>
+        <StaleBadge v-if="isStale" :at-ms="shards.atMs" :now-ms="time.viewMs" />
+        <TextInput v-model="sought" class="sought" type="search" :label="t('shards.ring.where')" :placeholder="`${t('shards.ring.where')}  /`" :maxlength="1024" />
+      </template>
+      <ShardRing v-model:lit="lit" :class="{ stale: isStale }" :groups="drawn.groups" :moves="drawn.moves" :sought="sought" />
+    </Panel>
+    <div class="side">
+      <StoppedGroups :shards="shards" :sandbox="sandbox" />
+      <Panel flush :class="{ long: shards.groups.length > RING.lanesMax }" :heading="t('groups.tabs.data')" :note="t('shards.table.note')">
+        <template #tools>
+          <Button size="s" :disabled="cannotPlan || shards.groups.length < 2" @press="movingTo = shards.groups[0]?.id ?? null"><template #icon><ArrowRightLeft :size="13" aria-hidden="true" /></template>{{ t('shards.table.move') }}</Button>
+          <Button size="s" :disabled="cannotPlan" @press="propose({ kind: 'balance' })"><template #icon><Scale :size="13" aria-hidden="true" /></template>{{ t('shards.table.balance') }}</Button>
+          <Button size="s" :disabled="cannotPlan" @press="propose({ kind: 'add' })"><template #icon><Plus :size="13" aria-hidden="true" /></template>{{ t('shards.table.add') }}</Button>
+        </template>
+        <GroupsTable v-model:lit="lit" :shards="shown" :nodes="derivation.topology.nodes" :disabled="cannotPlan" @choose="choose" />
+      </Panel>
+      <PlanCard
+        v-if="change" :name="name" :change="change" :plan="plan" :moves="plan ? withPlan(shards, plan).moves : []" :busy="starting.busy.value"
+        :failure="(wasStarted ? starting.failure.value : null) ?? planning.failure.value ?? plan?.refused ?? null" @start="start" @discard="change = null"
+      />
+      <MoveCard
+        v-else-if="shards.moves.length > 0 || operation?.kind === 'shards'" :name="name" :shards="shards" :progress="operation?.kind === 'shards' ? operation.shards ?? null : null"
+        :disabled="cannotAct" :is-cancelling="sandbox.busy.value.has('cancel') || operation?.phase === 'cancelling'" @cancel="sandbox.cancel('shards')" @plan="propose"
+      />
+      <Notice v-if="shards.table.commit === 'three-phase'" severity="warning">{{ t('shards.create.warning') }}</Notice>
+    </div>
+    <MoveDialog
+      v-if="movingTo !== null" :groups="shards.groups.map(({ id }) => id)" :first-target="movingTo" :first-slots="sought === '' ? '' : String(slotOf(sought))"
+      @plan="propose" @close="movingTo = null"
+    />
+  </div>
+</template>
+
+<style scoped>
+.page { display: grid; grid-template-columns: minmax(0, 41fr) minmax(0, 59fr); gap: var(--space-3); align-items: start; padding: var(--space-3) var(--space-4) var(--space-4); }
+.drawing { position: sticky; top: var(--space-3); --ring-size: max(340px, 100vh - 290px); }
+.side { display: grid; grid-template-columns: minmax(0, 1fr); gap: var(--space-3); }
+/* A long table would push the plan out of sight. */
+.long { order: 1; }
+.sought { width: 160px; }
+.stale { opacity: 0.7; }
+@media (max-width: 960px) { .page { grid-template-columns: minmax(0, 1fr); } .drawing { position: static; } }
+</style>

@@ -1,0 +1,61 @@
+/** What the page Shards makes of the derivation and of a plan. Pure. */
+import type { ShardChange, ShardsPlan } from '../../../../contract/shards'
+import { unknown } from '../../../../core/observation'
+import { isMoveOver, type ShardGroup, type ShardMove, type ShardsDerivation } from '../../../../core/observe'
+import { boundOf, slotsIn } from '../../../../core/shards'
+import { shareOf } from '../../composables/shards/ring'
+
+const NONE = unknown('not-measured')
+
+/** The cluster as it would be once the plan has begun. */
+export function withPlan(shards: ShardsDerivation, { added, removed, moves }: ShardsPlan): ShardsDerivation {
+  const founded = added.filter(({ group }) => !shards.groups.some(({ id }) => id === group)).map(({ group, members }): ShardGroup => ({
+    id: group, slots: '', slotCount: 0, isLeaving: false, state: 'empty', leaderId: null, margin: null, keys: NONE, bytes: NONE, writesPerSecond: NONE,
+    members: members.map((nodeId) => ({ nodeId, name: nodeId, role: NONE, agrees: false })),
+  }))
+  const groups = [...shards.groups.map((group) => ({ ...group, isLeaving: removed.includes(group.id) })), ...founded]
+  return {
+    ...shards, groups, bound: boundOf(groups.filter(({ isLeaving }) => !isLeaving).length),
+    moves: moves.map(({ slots, from, to }, id) => ({ id, slots, from, to, slotCount: slotsIn(slots).length, state: 'waiting', failure: null, copiedBytes: NONE, totalBytes: NONE, waitsFor: null })),
+  }
+}
+
+export const slotsOfMoves = (moves: readonly ShardMove[]): number => moves.reduce((sum, { slotCount }) => sum + slotCount, 0)
+
+/** How many slots of a group stay, are to leave, and are to come. */
+export function loadOf({ id, slotCount }: ShardGroup, moves: readonly ShardMove[]) {
+  const open = moves.filter(({ state }) => state === 'waiting' || state === 'moving')
+  const leaves = slotsOfMoves(open.filter(({ from }) => from === id))
+  return { stays: slotCount - leaves, leaves, comes: slotsOfMoves(open.filter(({ to }) => to === id)) }
+}
+
+/** All moves from one group to another, as one part of the bar. */
+export interface Leg {
+  readonly from: number
+  readonly to: number
+  readonly slots: number
+  readonly share: number
+  readonly state: 'done' | 'moving' | 'waiting' | 'stuck' | 'taken-back'
+}
+
+function stateOf(moves: readonly ShardMove[]): Leg['state'] {
+  if (moves.some(({ failure }) => failure !== null)) return 'taken-back'
+  if (moves.every(isMoveOver)) return 'done'
+  if (moves.some(({ waitsFor }) => waitsFor !== null)) return 'stuck'
+  return moves.every(({ state }) => state === 'waiting') ? 'waiting' : 'moving'
+}
+
+export function legsOf(moves: readonly ShardMove[]): Leg[] {
+  return moves.filter((move, at) => moves.findIndex(({ from, to }) => from === move.from && to === move.to) === at).map(({ from, to }) => {
+    const own = moves.filter((move) => move.from === from && move.to === to)
+    const slots = slotsOfMoves(own)
+    return { from, to, slots, share: own.reduce((sum, move) => sum + shareOf(move) * move.slotCount, 0) / slots, state: stateOf(own) }
+  })
+}
+
+/** The words that follow `quorate cluster shards NAME`. */
+export function argumentsOf(change: ShardChange): string[] {
+  if (change.kind === 'remove') return ['remove', String(change.group)]
+  if (change.kind === 'move') return ['move', change.slots, '--to', String(change.to)]
+  return [change.kind === 'continue' ? '--continue' : change.kind]
+}

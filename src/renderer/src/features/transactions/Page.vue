@@ -1,0 +1,44 @@
+<script setup lang="ts">
+/** What waits for an outcome at the moment of the time bar: transactions in doubt, and sagas. */
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useClusters, useDerivation, useTime } from '../../composables'
+import { useSandbox } from '../../composables/sandbox/useSandbox'
+import StoppedGroups from '../../composables/shards/StoppedGroups.vue'
+import { EmptyState, LoadingState, Notice, StaleBadge } from '../../ui'
+import InDoubt from './InDoubt.vue'
+import RunPanel from './RunPanel.vue'
+import Sagas from './Sagas.vue'
+
+const props = defineProps<{ clusterId: string }>()
+const { t } = useI18n()
+const [clusters, time] = [useClusters(), useTime()]
+const derivation = useDerivation(() => props.clusterId)
+const sandbox = useSandbox(props.clusterId)
+const name = computed(() => clusters.byId(props.clusterId)?.name ?? '')
+const shards = computed(() => derivation.value?.shards)
+const isHeard = computed(() => shards.value?.isStale === false && derivation.value?.state !== 'behind')
+const sagaId = ref<string | null>(null)
+</script>
+
+<template>
+  <LoadingState v-if="!derivation" class="page" />
+  <EmptyState v-else-if="!shards" :title="t('shards.none')" :text="t('shards.noneHint')" />
+  <div v-else class="page">
+    <StoppedGroups class="wide" :shards="shards" :sandbox="sandbox" />
+    <p v-if="!isHeard" class="wide"><StaleBadge :at-ms="shards.atMs" :now-ms="time.viewMs" /></p>
+    <div class="column">
+      <InDoubt :shards="shards" :name="name" :is-heard="isHeard" />
+      <Notice v-if="shards.table.commit === 'three-phase'" severity="warning">{{ t('shards.create.warning') }}</Notice>
+      <RunPanel :cluster-id="clusterId" :name="name" :disabled="!sandbox.canAct.value || sandbox.state.value?.phase !== 'running'" @saga="sagaId = $event" />
+    </div>
+    <Sagas v-model="sagaId" :sagas="shards.sagas" :is-heard="isHeard" />
+  </div>
+</template>
+
+<style scoped>
+.page { display: grid; grid-template-columns: minmax(0, 3fr) minmax(0, 2fr); gap: var(--space-3); align-items: start; padding: var(--space-3) var(--space-4) var(--space-4); }
+.wide { grid-column: 1 / -1; }
+.column { display: grid; grid-template-columns: minmax(0, 1fr); gap: var(--space-3); }
+@media (max-width: 960px) { .page { grid-template-columns: minmax(0, 1fr); } }
+</style>

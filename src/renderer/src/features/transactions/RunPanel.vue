@@ -1,0 +1,91 @@
+<script setup lang="ts">
+/** Runs a transaction or a saga that the user writes, and says how it ended. */
+import { computed, ref, shallowRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Failure } from '../../../../core/base'
+import { useConsole, useFailure } from '../../composables'
+import CommandLine from '../../composables/shards/CommandLine.vue'
+import { Button, FailureNotice, Notice, Panel, Segmented, Select, TextInput } from '../../ui'
+import { EXAMPLES, type ExampleName } from './examples'
+
+const props = defineProps<{ clusterId: string; name: string; disabled: boolean }>()
+const emit = defineEmits<{ saga: [id: string] }>()
+const NAMES = Object.keys(EXAMPLES) as ExampleName[]
+const [ROWS_MIN, READS_SHOWN_MAX, VALUE_CHARACTERS_MAX] = [7, 20, 200]
+const { t } = useI18n()
+const [client, tellFailure] = [useConsole(), useFailure()]
+const kind = ref<'transaction' | 'saga'>('transaction')
+/** What was typed stays while the user looks at the other kind. */
+const drafts = ref<Record<typeof kind.value, { example: ExampleName; text: string }>>({ transaction: { example: 'accounts', text: EXAMPLES.accounts.text }, saga: { example: 'trip', text: EXAMPLES.trip.text } })
+const draft = computed(() => drafts.value[kind.value])
+const lines = computed(() => draft.value.text.split('\n').length)
+const busy = ref(false)
+const failure = shallowRef<Failure | null>(null)
+const ended = shallowRef<{ key: string; isWell: boolean; words: Record<string, unknown>; read: readonly { readonly key: string; readonly value: string | null }[] } | null>(null)
+const wrongLine = computed(() => Number(/\bline (\d+)/i.exec(failure.value?.message ?? '')?.[1]))
+watch([kind, () => draft.value.text], () => (failure.value = ended.value = null))
+
+async function run(): Promise<void> {
+  if (busy.value || props.disabled) return
+  const input = { clusterId: props.clusterId, text: draft.value.text }
+  busy.value = true
+  failure.value = ended.value = null
+  if (kind.value === 'saga') {
+    const result = await client.call('transactions.saga', input)
+    if (!result.ok) failure.value = result.error
+    else ended.value = { key: `saga.${result.value.outcome}`, isWell: result.value.outcome === 'done', words: { id: result.value.id }, read: [] }
+    if (result.ok && result.value.id !== null) emit('saga', result.value.id)
+  } else {
+    const result = await client.call('transactions.run', input)
+    if (!result.ok) failure.value = result.error
+    else {
+      const { outcome, id, key, groups, read } = result.value
+      ended.value = { key: `transaction.${outcome}`, isWell: outcome === 'done', words: { id, key, groups: groups.join(', '), count: groups.length }, read }
+    }
+  }
+  busy.value = false
+}
+</script>
+
+<template>
+  <Panel :heading="t('transactions.run.title')">
+    <template #tools>
+      <Segmented v-model="kind" :label="t('transactions.run.kind')" :options="(['transaction', 'saga'] as const).map((value) => ({ value, text: t(`transactions.run.kinds.${value}`) }))" />
+      <Select
+        :model-value="draft.example" :label="t('transactions.run.example')" :options="NAMES.filter((each) => EXAMPLES[each].kind === kind).map((value) => ({ value, text: t(`transactions.run.examples.${value}`) }))"
+        @update:model-value="drafts[kind] = { example: $event, text: EXAMPLES[$event].text }"
+      />
+    </template>
+    <div class="parts">
+      <div class="editor">
+        <ol class="mono" aria-hidden="true"><li v-for="line of lines" :key="line" :class="{ wrong: line === wrongLine }">{{ line }}</li></ol>
+        <TextInput v-model="draft.text" mono wrap="off" :rows="Math.max(ROWS_MIN, lines + 1)" :label="t('transactions.run.text')" @keydown.enter.ctrl.prevent="run" @keydown.enter.meta.prevent="run" />
+      </div>
+      <div class="foot">
+        <Button variant="primary" :disabled="disabled" :busy="busy" aria-keyshortcuts="Control+Enter" @press="run">{{ t('transactions.run.run') }}</Button>
+        <CommandLine :words="['data', ...(kind === 'saga' ? ['saga', 'saga.json'] : ['transact', 'transaction.json']), '--cluster', name]" />
+      </div>
+      <FailureNotice v-if="failure" :words="tellFailure(failure)" />
+      <Notice v-else-if="ended" :severity="ended.isWell ? 'info' : 'warning'">
+        {{ t(`transactions.run.outcomes.${ended.key}`, ended.words) }}
+        <template v-if="ended.read.length > 0" #detail>
+          {{ t('transactions.run.read') }}
+          <code v-for="{ key, value } of ended.read.slice(0, READS_SHOWN_MAX)" :key="key" class="read">{{ key }} = {{ JSON.stringify(value?.slice(0, VALUE_CHARACTERS_MAX) ?? null) }}</code>
+          <template v-if="ended.read.length > READS_SHOWN_MAX">…</template>
+        </template>
+      </Notice>
+    </div>
+  </Panel>
+</template>
+
+<style scoped>
+.parts { display: grid; grid-template-columns: minmax(0, 1fr); gap: var(--space-2); }
+.editor { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: 6px; max-height: 320px; overflow-y: auto; }
+.editor ol, .editor :deep(textarea) { font-family: var(--font-mono); font-size: var(--text-s); line-height: 18px; }
+.editor :deep(textarea) { resize: none; }
+ol { min-width: 22px; padding-top: 9px; color: var(--text-3); text-align: right; }
+li { padding: 0 3px; border-radius: var(--radius-s); }
+.wrong { background: var(--state-lost); color: var(--surface-2); }
+.foot { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: var(--space-2); }
+.read { margin: 0 var(--space-2); }
+</style>

@@ -1,0 +1,49 @@
+<script setup lang="ts">
+/** One saga step by step, and the others one line each. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { isSagaOver, type ShardSaga } from '../../../../core/observe'
+import { useFormat } from '../../composables'
+import SagaDrawing from '../../composables/shards/SagaDrawing.vue'
+import { Badge, Panel } from '../../ui'
+
+const props = defineProps<{ sagas: readonly ShardSaga[]; isHeard: boolean }>()
+const chosenId = defineModel<string | null>({ required: true })
+const TONES = { running: 'accent', 'turning-back': 'risk', done: 'ok', undone: 'neutral' } as const
+const { t } = useI18n()
+const format = useFormat()
+const chosen = computed(() => props.sagas.find(({ id }) => id === chosenId.value) ?? props.sagas[0])
+</script>
+
+<template>
+  <Panel flush :heading="t('transactions.saga.title')" :note="t('transactions.saga.note')">
+    <template v-if="chosen">
+      <ul class="list">
+        <li v-for="saga of sagas" :key="saga.id">
+          <button type="button" :aria-pressed="saga === chosen" @click="chosenId = saga.id">
+            <code>{{ saga.id }}</code>
+            <Badge :tone="saga.waitsFor !== null && !isSagaOver(saga) ? 'lost' : TONES[saga.state]">{{ t(`transactions.saga.states.${saga.state}`) }}</Badge>
+            <span class="keys">{{ saga.steps.flatMap(({ keys }) => keys.slice(0, 1)).join(' → ') }}</span>
+            <small class="tabular">{{ format.span(saga.forMs) }}</small>
+          </button>
+        </li>
+      </ul>
+      <p class="over faint"><span>{{ t('transactions.saga.keeper', { group: chosen.group }) }}</span><span>{{ t('transactions.saga.others') }}</span></p>
+      <SagaDrawing :saga="chosen" />
+      <p class="foot faint">{{ t('transactions.saga.hint') }}</p>
+    </template>
+    <p v-else class="calm">{{ t(isHeard ? 'transactions.saga.none' : 'transactions.unknown') }}</p>
+  </Panel>
+</template>
+
+<style scoped>
+.list { max-height: 166px; overflow: auto; }
+button { display: flex; align-items: center; gap: var(--space-2); width: 100%; height: 33px; padding: 0 var(--space-3); border: 0; border-bottom: 1px solid var(--line); background: none; text-align: left; white-space: nowrap; }
+button:hover { background: var(--surface-hover); }
+button:focus-visible { outline-offset: -2px; }
+button[aria-pressed='true'] { background: var(--surface-selected); box-shadow: inset 3px 0 var(--accent); }
+.keys { flex: 1; min-width: 0; overflow: hidden; text-overflow: ellipsis; color: var(--text-2); }
+.over { display: flex; justify-content: space-between; gap: var(--space-3); padding: var(--space-2) var(--space-3); }
+.foot { padding: var(--space-2) var(--space-3); border-top: 1px solid var(--line); background: var(--surface-1); }
+.calm { padding: var(--space-4) var(--space-3); color: var(--text-2); }
+</style>
