@@ -1,15 +1,17 @@
 import { Readable } from 'node:stream'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { ok, utf8Encode } from '../../../core/base'
+import { parseTransaction } from '../../../core/shards'
 import { KEY_BYTES_MAX, ReplicatedMachine, VALUE_BYTES_MAX } from '../../../core/statemachine'
 import type { Operation, OperationClient, Outcome as Exchange } from '../../../runtime/client'
 import { EXIT } from '../exit-codes'
 import type { Outcome } from '../outcome'
 import { answered, onOneLine, type Answer } from './answer'
-import { add, append, compareAndSwap, count, dequeue, enqueue, get, holder, put, remove, scan, type CarriedOut } from './carry-out'
-import { parseDelta, parseName, parseSeconds, readValue } from './input'
+import { add, append, checkAgreement, compareAndSwap, count, dequeue, enqueue, get, holder, put, remove, scan, type CarriedOut } from './carry-out'
+import { parseDelta, parseName, parseSeconds, readRequest, readValue } from './input'
 import { lockAndRun } from './lock'
 import type { Reached } from './reach'
+import { transactionAnswer } from './transactions'
 
 const CLUSTER = { id: 'sandbox-1', name: 'demo' }
 type Way = 'answers' | 'silent' | 'deaf'
@@ -42,6 +44,28 @@ const said = async (carried: Promise<CarriedOut>): Promise<string> => {
   const { outcome, text } = await value(carried)
   return `${outcome}: ${text}`
 }
+
+describe('a transaction without shards', () => {
+  const TRANSFER = '{"expect": {"ann": null}, "read": ["ann"], "write": [{"kind": "put", "key": "ann", "value": "90"}, {"kind": "add", "counter": "sales", "value": 1}]}'
+  const transfer = async (reached: Reached): Promise<CarriedOut> => {
+    const read = await readRequest('-', () => Readable.from([utf8Encode(TRANSFER)]), parseTransaction)
+    return read.ok ? transactionAnswer(reached, read.value) : read
+  }
+
+  test('is one log entry, and changes nothing once an expectation fails', async () => {
+    const demo = cluster()
+    expect(await value(transfer(demo))).toMatchObject({ outcome: 'done', fields: { id: null, read: [{ key: 'ann', value: null }] } })
+    expect(demo.proposed).toBe(1)
+    expect(await said(transfer(demo))).toBe('mismatch: ann does not hold what was expected; nothing was changed.')
+    expect(await said(count(demo, 'sales'))).toBe('done: 1')
+  })
+
+  test('is refused where the members seek no agreement, and so is a file that is not there', async () => {
+    const demo = cluster()
+    expect(checkAgreement({ ...demo, client: { ...demo.client, isLeaderless: true } }, 'transact')).toMatchObject({ error: { code: 'needs-agreement' } })
+    expect(await readRequest('/dev/null/none.json', () => Readable.from([]), parseTransaction)).toMatchObject({ error: { code: 'usage' } })
+  })
+})
 
 describe('what the members are asked', () => {
   test('a key from nothing to nothing', async () => {
