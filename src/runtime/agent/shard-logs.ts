@@ -12,6 +12,7 @@ import type { GroupLog, GroupLogs } from '../shards'
 import { storageFailure, type OpenedWal, type OpenFailureCode, type Wal } from '../wal'
 import { AGENT_PROCESS_LIMITS } from './limits'
 
+type Place = Pick<NodeStart, 'directory' | 'clusterId' | 'nodeId'>
 type Open = (options: Omit<Parameters<typeof openWal>[0], 'nowMs'>) => Promise<Result<OpenedWal, OpenFailureCode>>
 
 const LIST_FILE = 'groups.json'
@@ -24,13 +25,13 @@ type Listed = ReadonlyMap<number, readonly string[]>
 
 export class ShardLogs implements GroupLogs {
   readonly found = new Map<number, GroupLog & { readonly founders: readonly string[] }>()
-  readonly #start: NodeStart
+  readonly #start: Place
   readonly #open: Open
   readonly #folder: string
   readonly #wals = new Map<number, Wal>()
   #listed: Listed = new Map()
 
-  constructor(start: NodeStart, open: Open) {
+  constructor(start: Place, open: Open) {
     this.#start = start
     this.#open = open
     this.#folder = path.join(start.directory, 'groups')

@@ -35,7 +35,7 @@ export class Lanes {
     this.#host = host
   }
 
-  /** Drops the frame if its group would hold more than half of the room that is left. So one group cannot take the room of all. */
+  /** Drops the frame if its group would then hold more bytes than the queue has left. So one group cannot fill the queue for all. */
   send(group: number, frame: Uint8Array): void {
     if (this.#lanes.size === 0 && frame.length <= this.#pieceBytes() && !this.#host.isFull()) return this.#sendWhole(group, frame)
     const lane = this.#lanes.get(group) ?? { frames: [], bytes: 0, offset: 0, serial: 0 }
