@@ -81,13 +81,18 @@ export class Runner {
     return isUnderWay(this.current) || this.isClaimed ? fail('wrong-state', 'Something else is being done to this cluster.', 'Wait until that has ended.').error : null
   }
 
+  /** Returns what an earlier console left. Once that is read, `resume` shows it at once. */
+  readLeft(): ReturnType<typeof readJournal> {
+    return (this.left ??= readJournal(this.options.folder))
+  }
+
   /** Answers once the operation has begun; `operation` tells the rest. */
   async start<Value, Code extends string>(work: Work<Value, Code>): Promise<Result<Value, Code | HostCode | 'wrong-state'>> {
     const { kind, data = null, begin, steps = [] } = work
     const { current: before, refusal } = this
     if (refusal !== null) return { ok: false, error: refusal }
     this.isClaimed = true
-    const left = await (this.left ??= readJournal(this.options.folder))
+    const left = await this.readLeft()
     const why = (await this.options.claim?.(true)) ?? null
     this.isClaimed = false
     if (why !== null) return fail('wrong-state', why, 'Look at its members, then ask again.')
@@ -104,7 +109,7 @@ export class Runner {
   /** Goes on with what an earlier console left. `again` makes the work of it, or returns null if it cannot. */
   async resume(again: (kind: Operation['kind'], data: unknown) => Work | null): Promise<void> {
     this.isOpen = true
-    const left = await (this.left ??= readJournal(this.options.folder))
+    const left = await this.readLeft()
     this.left = Promise.resolve(null)
     if (left === null || this.refusal !== null) return
     if (left === 'unreadable') return void (await this.enter({ kind: 'interrupted', startedAtMs: this.options.nowMs(), phase: 'failed', steps: [], failure: LOST }))
@@ -121,7 +126,7 @@ export class Runner {
 
   /** Shows what the members carry out though this console has not begun it. An operation of its own comes first. */
   async show(kind: Operation['kind'], watch: Watch): Promise<void> {
-    if ((await (this.left ??= readJournal(this.options.folder))) !== null || this.refusal !== null || !this.isOpen) return
+    if ((await this.readLeft()) !== null || this.refusal !== null || !this.isOpen) return
     this.isShown = true
     void this.enter({ kind, startedAtMs: this.options.nowMs(), phase: 'running', steps: [], failure: null })
     void this.keepWatch(watch)

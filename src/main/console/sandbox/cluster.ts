@@ -134,7 +134,8 @@ export class Cluster {
   async start(): Promise<Result<null, LifeCode>> {
     this.enter('starting')
     this.proofs.check()
-    const results = await startMembers(this, [...this.nodes.values()].map(({ node }) => node))
+    // A cluster that runs must not seem free while an interrupted operation is still being read.
+    const [results] = await Promise.all([startMembers(this, [...this.nodes.values()].map(({ node }) => node)), this.operations.readLeft()])
     if (this.phase !== 'starting') return fail('start-failed', 'The cluster was stopped while it started.')
     const failed = results.find((result) => !result.ok)
     if (failed && results.every((result) => !result.ok) && !results.some(isUnreached)) {
