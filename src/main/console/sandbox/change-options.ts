@@ -8,6 +8,7 @@ import { checkShardOptions } from '../../../contract/shards'
 import type { Cluster } from './cluster'
 import type { LifeCode } from './node'
 import { leaderLast, leaderOf, votes } from './rollout-rules'
+import { groupsIn } from './shards/groups'
 import { steadyMoment } from './steady-moment'
 
 export type PlanCode = 'protocol-unsupported' | 'invalid-input'
@@ -36,16 +37,20 @@ export async function planOptions(cluster: Cluster, wanted: ProtocolOptions): Pr
   const outdated = cluster.outdated(options)
   const isRunning = cluster.phase === 'running'
   const derivation = isRunning && outdated.length > 0 ? await look(cluster) : null
-  const leader = derivation === null ? null : leaderOf(derivation)
+  const leaders = derivation === null ? [] : leadersIn(cluster, derivation)
   const plan: OptionsPlan = {
     changes,
-    restarts: derivation === null ? [] : leaderLast(outdated, leader).map((nodeId) => ({ nodeId, leads: nodeId === leader })),
+    restarts: derivation === null ? [] : leaderLast(outdated, leaders[0] ?? null).map((nodeId) => ({ nodeId, leads: leaders.includes(nodeId) })),
     later: isRunning ? cluster.file.nodes.flatMap(({ nodeId }) => (cluster.node(nodeId)?.runsWith === null ? [nodeId] : [])) : [],
     canLose: derivation?.margin.canLose ?? null,
     refused: strangersIn(cluster, wanted) ?? refusalOf(cluster, changes, outdated, derivation),
   }
   return ok({ plan, options })
 }
+
+/** The leader of each group. The first one is restarted last. */
+export const leadersIn = (cluster: Cluster, derivation: ClusterDerivation): readonly (string | null)[] =>
+  (cluster.file.shards === undefined ? [leaderOf(derivation)] : groupsIn(cluster.moment().observations).map(({ leaderId }) => leaderId))
 
 export async function look(cluster: Cluster): Promise<ClusterDerivation> {
   const moment = await steadyMoment(cluster)

@@ -13,7 +13,7 @@ import { protocolOptions, sandboxNodeId } from '../../../contract/fields'
 import type { MemberStep } from '../../../contract/operations'
 import type { NodeProcessState, OptionsPlan, OptionsRefusal } from '../../../contract/sandbox'
 import type { Step, Work } from '../operations'
-import { look, planOptions, quorumRefusal, type OptionsCode } from './change-options'
+import { leadersIn, look, planOptions, quorumRefusal, type OptionsCode } from './change-options'
 import type { Cluster } from './cluster'
 import { SANDBOX_LIMITS } from './limits'
 import type { LifeCode } from './node'
@@ -64,7 +64,7 @@ export async function beginUpgrade(cluster: Cluster): Promise<Result<null, Optio
   if (due.length === 0) return fail('nothing-to-do', 'All members run the program of this console already.')
   const derivation = await look(cluster)
   const refused = quorumRefusal(due, derivation)
-  return refused === null ? cluster.operations.start(upgrade(cluster, { nodeIds: [...leaderLast(due, leaderOf(derivation))] })) : { ok: false, error: refused }
+  return refused === null ? cluster.operations.start(upgrade(cluster, { nodeIds: [...leaderLast(due, leadersIn(cluster, derivation)[0] ?? null)] })) : { ok: false, error: refused }
 }
 
 const GO_ON = 'Then ask for the change again.'

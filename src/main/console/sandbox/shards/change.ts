@@ -27,7 +27,8 @@ async function planned(cluster: Cluster, wanted: ShardChange): Promise<Result<Pl
   const made = planChange({ table: placement.value.table, nodes: nodesOf(cluster), observations, bytesPerSecondMax: Math.min(...limits) }, wanted)
   if (!made.ok) return made
   const { plan, change } = made.value
-  return ok({ change, plan: { ...plan, refused: isPlanRunning(placement.value.table) ? plan.refused : cluster.operations.refusal ?? plan.refused } })
+  const busy = cluster.phase === 'running' ? cluster.operations.refusal : fail('wrong-state', `The cluster is ${cluster.phase}.`, 'Try again once it runs.').error
+  return ok({ change, plan: { ...plan, refused: isPlanRunning(placement.value.table) ? plan.refused : busy ?? plan.refused } })
 }
 
 export async function planShards(cluster: Cluster, wanted: ShardChange): Promise<Result<ShardsPlan, TableCode | 'invalid-input'>> {
