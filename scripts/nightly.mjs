@@ -14,6 +14,7 @@ const PARTS = {
   properties: { argv: vitest('src/', 'test/integration/wal'), env: { PROPERTY_SEED: String(Date.now() % 2 ** 31) } },
   disturbances: { argv: vitest('--project=nightly', 'disturbances'), env: {} },
   engines: { argv: vitest('--project=nightly', 'test/nightly/engines'), env: {} },
+  shards: { argv: vitest('--project=nightly', 'test/nightly/shards'), env: {} },
   crashes: { argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '500' } },
   kills: { argv: vitest('test/integration/history-crash.test.ts', 'test/integration/wal-release.test.ts'), env: { KILLS: '100' } },
   histories: { argv: vitest('test/integration/histories.test.ts'), env: { HISTORY_ROUNDS: '3' } },
