@@ -58,6 +58,8 @@ export class SimulatedDisk implements Disk {
   #medium: Map<string, Uint8Array> | null = null
   /** A flush of the log has failed since the process started: it must say nothing more. */
   hasFailed = false
+  /** How many writes to the log have ended. */
+  flushes = 0
   isFailingNext = false
   isMisdirectingNext = false
   isMisreadingNext = false
@@ -252,6 +254,7 @@ export class SimulatedDisk implements Disk {
     this.#writing = { file, patch }
     this.#schedule(this.#flushedAtMs(), () => {
       this.#writing = null
+      this.flushes++
       file.unflushed = []
       if (this.isFailingNext) return this.#refuse(file, patch, durable)
       this.#uncovered = { file, from: position }

@@ -1,5 +1,6 @@
 /** One life of a client process: the real router, over the real search for leaders. */
-import { CONFIGURATION_GROUP, groupOf, isForMembersOnly, reachWhile, Router, run, type Procedure, type Reach } from '../../core/shards'
+import { assert } from '../../core/base'
+import { CONFIGURATION_GROUP, coordinatorOf, decodeLedgerRequest, groupOf, isForMembersOnly, reachWhile, Router, run, type Procedure, type Reach } from '../../core/shards'
 import { Calls, MEMBER_LIMITS } from '../../runtime/shards'
 import { shuffled, streamOf } from '../streams'
 import type { ShardCluster } from './cluster'
@@ -8,8 +9,7 @@ export class Caller {
   /** Its address, and the number of its life. */
   readonly name: string
   readonly router: Router
-  /** Also carries what only members and consoles may send. */
-  readonly reach: Reach
+  readonly #reach: Reach
   #isAlive = true
 
   constructor(cluster: ShardCluster, address: string, life = 0) {
@@ -26,18 +26,20 @@ export class Caller {
       },
     })
     cluster.clients.set(address, (from, frame) => { if (this.#isAlive) calls.receive(from, frame) })
-    this.reach = reachWhile(calls, () => this.#isAlive)
-    this.router = new Router({
-      ...this.reach,
-      ask: (ask, withinMs, done) => {
-        if (ask.kind === 'propose' && isForMembersOnly(ask.payload)) calls.after(0, () => { done({ kind: 'failed', code: 'malformed', message: 'Only members may send this.' }) })
-        else this.reach.ask(ask, withinMs, done)
-      },
-    })
+    const ask: Reach['ask'] = (request, withinMs, done) => {
+      const { group, kind, payload } = request
+      assert(kind !== 'propose' || group === CONFIGURATION_GROUP || !isForMembersOnly(payload), 'a client sends no step that is for members only')
+      const step = decodeLedgerRequest(payload)
+      const coordinator = step?.kind === 'pre-commit' ? coordinatorOf(step.id) : group
+      if (coordinator !== group) cluster.steps.happened('voted', { coordinator, participant: group, stepping: group })
+      calls.ask(request, withinMs, done)
+    }
+    this.#reach = reachWhile({ ask, random, after: (ms, then) => { calls.after(ms, then) }, nowMs: () => cluster.nowMs }, () => this.#isAlive)
+    this.router = new Router(this.#reach)
   }
 
   begin(procedure: Procedure<unknown>, done: () => void): void {
-    run(procedure, this.reach, done)
+    run(procedure, this.#reach, done)
   }
 
   die(): void {

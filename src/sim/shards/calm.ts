@@ -10,7 +10,7 @@ export const calmPlan = (profile: ShardProfile, seed: number, asked: ShardOverri
   synchrony: { kind: 'synchronous', deltaMs: 10 },
   network: { delay: { shape: 'uniform', minMs: 1, meanMs: 4 }, lossShare: 0, duplicationShare: 0, reorderingShare: 0, clogShare: 0, clogMs: 0 },
   disk: { flushMinMs: 0.5, flushMeanMs: 1, sectorBytes: 512, tornShare: 0.5, capacityBytes: 64 * 1024 * 1024 },
-  clocks: [], snapshotAfterEntries: 10_000, pageBytes: 16 * 1024, changes: [], faults: [],
+  clocks: [], snapshotAfterEntries: 10_000, pageBytes: 16 * 1024, commitTimes: {}, changes: [], faults: [],
   ...asked,
-  workload: { clients: 0, thinkMs: 100, patienceMs: 4_000, keys: 3, mix: {}, filled: { keys: 0, prefix: 'f' }, script: [], ...asked.workload },
+  workload: { clients: 0, thinkMs: 100, rushMs: 0, patienceMs: 4_000, keys: 3, mix: {}, filled: { keys: 0, prefix: 'f' }, script: [], ...asked.workload },
 })

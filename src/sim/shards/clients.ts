@@ -13,6 +13,8 @@ import { filledValue, Requests, type Asker, type World } from './requests'
 import type { ScriptAnswer } from './types'
 
 const FILL_BATCH_KEYS = 500
+/** A client that pauses looks this often whether a move has begun. */
+const WAKE_EVERY_MS = 30
 
 export class Clients implements World {
   readonly cluster: ShardCluster
@@ -80,11 +82,13 @@ export class Clients implements World {
   }
 
   * #work(asker: Asker): Procedure<void> {
-    const { durationMs, workload: { mix, thinkMs } } = this.cluster.plan
+    const { durationMs, workload: { mix, thinkMs, rushMs } } = this.cluster.plan
     const requests = new Requests(this, asker)
     const total = REQUEST_KINDS.reduce((sum, kind) => sum + (mix[kind] ?? 0), 0)
     for (;;) {
-      yield* pause(exponential(asker.random, thinkMs))
+      const untilMs = this.cluster.nowMs + exponential(asker.random, thinkMs)
+      do yield* pause(Math.min(untilMs - this.cluster.nowMs, this.cluster.nowMs < this.cluster.movedAtMs + rushMs ? 1 : WAKE_EVERY_MS))
+      while (this.cluster.nowMs < untilMs && this.cluster.nowMs >= this.cluster.movedAtMs + rushMs)
       let draw = asker.random.next() * total
       const kind = REQUEST_KINDS.find((each) => (draw -= mix[each] ?? 0) < 0)
       if (kind === undefined || this.cluster.nowMs >= durationMs) return

@@ -23,6 +23,8 @@ export const OPERATOR = 'operator'
 const RAFT = raftProtocol({ ...RAFT_OPTIONS, promoteWithinEntries: 20 })
 const SOURCE = 'docs/simulator.md, what is always checked'
 
+type Lateness = Extract<ShardFault, { lateMs: number }>
+
 export interface Watcher {
   applied(node: ShardNode, group: number, index: number, command: Uint8Array, reply: Uint8Array): void
 }
@@ -40,11 +42,13 @@ export class ShardCluster {
   /** What takes the frames for each client that lives. */
   readonly clients = new Map<string, (from: string, frame: Uint8Array) => void>()
   /** The faults in force that make requests late. */
-  readonly lateness = new Set<Extract<ShardFault, { lateMs: number }>>()
+  readonly lateness = new Set<Lateness>()
   /** The first violation of each invariant, in the order in which they were found. */
   readonly violations: Violation[] = []
   watcher: Watcher | null = null
   nowMs = 0
+  /** When a data group last took a step of a move. */
+  movedAtMs = -Infinity
   /** When the last late request arrives. */
   lateUntilMs = 0
   readonly #members: readonly MemberClaim[]
@@ -106,7 +110,7 @@ export class ShardCluster {
   }
 
   /** Returns by how long a fault in force delays this request or a copy of it; null if none does. */
-  drawLateMs(kind: 'late-requests' | 'late-copies'): number | null {
+  drawLateMs(kind: Lateness['kind']): number | null {
     const fault = [...this.lateness].find((each) => each.kind === kind)
     if (fault === undefined || this.#lateDraws.next() >= fault.share) return null
     const lateMs = this.#lateDraws.next() * fault.lateMs
@@ -129,7 +133,7 @@ export class ShardCluster {
       this.clients.get(to)?.(from, frame)
       this.#byId.get(to)?.turn((member) => { member.receive(from, frame, group) })
     }
-    const lateMs = kind === 'call' ? this.drawLateMs('late-requests') ?? 0 : 0
+    const lateMs = (kind === 'call' ? this.drawLateMs('late-requests') : this.clients.has(to) ? this.drawLateMs('late-answers') : null) ?? 0
     this.call(sent.delivery.atMs + lateMs, arrive)
     if (sent.delivery.isReordered) counts.messagesReordered++
     if (sent.duplicate === null) return
@@ -179,10 +183,10 @@ export class ShardCluster {
   }
 
   #portsOf(node: ShardNode): Omit<MemberOptions, 'random' | 'configurationLog' | 'logs' | 'onStopped'> {
-    const { timing, snapshotAfterEntries, pageBytes } = this.plan
+    const { timing, snapshotAfterEntries, pageBytes, commitTimes } = this.plan
     const { id, incarnation } = node
     return {
-      clusterId: CLUSTER_ID, nodeId: id, members: this.#members, firstTable: this.firstTable, timing, protocol: () => RAFT,
+      clusterId: CLUSTER_ID, nodeId: id, members: this.#members, firstTable: this.firstTable, timing, commitTimes, protocol: () => RAFT,
       limits: { snapshotAfterEntries, snapshotExpansion: 0, trailingEntriesMax: Math.ceil(snapshotAfterEntries / 4), snapshotChunkBytes: 2_000 },
       moveLimits: { pageBytesMin: pageBytes, pageBytesMax: 4 * pageBytes, fewBytes: 4 * pageBytes },
       nowMs: () => node.clockMs,
@@ -194,6 +198,7 @@ export class ShardCluster {
         if (this.steps.isStriking) this.call(this.nowMs, () => { if (node.incarnation === incarnation) this.send(id, to, group, frame, kind) })
         else this.send(id, to, group, frame, kind)
       },
+      onOpened: (group, _driver, machine) => { node.machines.set(group, machine) },
       onApply: (group, index, command, reply) => { this.watcher?.applied(node, group, index, command, reply) },
       onRestored: () => { if (node.member !== null) this.trace.did('group-snapshot-installed') },
       onEvent: (event, group) => { this.#noticed(id, group, event) },

@@ -6,7 +6,7 @@ const NODES = 5
 const DOWN_MS = 1_500
 const AT_MS = STARTED_MS + 300
 const SMALL = { nodes: NODES, durationMs: AT_MS + 1_500, pageBytes: 200 }
-const WRITERS = { clients: 2, thinkMs: 40, mix: { register: 1, kv: 1, queue: 1, counter: 1 }, filled: { keys: 20, prefix: 'f' } }
+const WRITERS = { clients: 2, thinkMs: 200, rushMs: 30, mix: { register: 1, kv: 1, queue: 1, counter: 1 }, filled: { keys: 20, prefix: 'f' } }
 
 const SCENES: readonly (readonly [readonly Step[], ShardOverrides])[] = [
   [MOVE_STEPS, { groups: 1, workload: WRITERS, changes: [{ kind: 'add', atMs: AT_MS }] }],

@@ -64,6 +64,7 @@ export class ShardNemesis {
       case 'blackout': return allOf(nodes.map((node) => this.#takeDown(node, true)))
       case 'client-crash': return this.#crashClients()
       case 'late-requests':
+      case 'late-answers':
       case 'late-copies':
         cluster.lateness.add(fault)
         return () => { cluster.lateness.delete(fault) }

@@ -1,8 +1,10 @@
 /** One machine of a sharded cluster: its process, which comes and goes, its steady clock, and one log for each group. */
 import { fail, ok, type Result } from '../../core/base'
+import type { StateMachine } from '../../core/statemachine'
 import type { GroupLog, GroupLogs, ShardMember } from '../../runtime/shards'
 import { SimulatedDisk } from '../disk'
 import { streamOf } from '../streams'
+import type { Trace } from '../trace'
 import type { ShardPlan } from './plan'
 
 /** A paused process takes in no more than its sockets hold. */
@@ -13,6 +15,7 @@ const SEGMENT_BYTES = 16 * 1024
 export interface Surroundings {
   readonly plan: ShardPlan
   readonly nowMs: number
+  readonly trace: Trace
   call(atMs: number, run: () => void): void
   /** The code of the node has thrown. */
   broke(node: ShardNode, error: unknown): void
@@ -23,6 +26,8 @@ export class ShardNode {
   readonly disks = new Map<number, SimulatedDisk>()
   /** Kept beside the log of each data group. */
   readonly founders = new Map<number, readonly string[]>()
+  /** The state machine of each group that was opened here last. */
+  readonly machines = new Map<number, StateMachine>()
   /** Null while the process is down. */
   member: ShardMember | null = null
   /** Rises whenever the process ends. */
@@ -138,7 +143,9 @@ export class ShardNode {
       const opening = this.#openings.get(group)
       this.turnAt(atMs, () => {
         if (this.#openings.get(group) !== opening) return
+        const { flushes } = disk
         run()
+        this.#world.trace.counts.flushes += disk.flushes - flushes
         disk.endTurn()
       })
     }, undefined, SEGMENT_BYTES)

@@ -1,6 +1,7 @@
 /** The plan of one run of a sharded cluster: plain JSON that holds all that the run depends on. Nodes are called n1, n2, ..., clients c1, c2, ... */
 import type { Timing } from '../../core/machine'
 import type { ShardTable, SlotRanges } from '../../core/observation'
+import type { CommitTimes } from '../../core/shards'
 import type { ClockPlan, DiskPlan, NetworkFault, NetworkPlan, Synchrony } from '../plan'
 
 /** `three-phase` is `transactions` with that kind of commit only. `kills` numbers all pairs of a step and a process, and kills that process at that step. */
@@ -13,8 +14,8 @@ export const CANCEL_STEPS = ['cancel', 'refuse', 'thaw', 'taken-back'] as const
 /** `prepared`: the last group of a transaction has said yes. */
 export const COMMIT_STEPS = ['begin', 'prepare', 'prepared', 'decide', 'resolve', 'end'] as const
 export const SAGA_STEPS = ['saga-begin', 'saga-do', 'saga-undo', 'saga-note'] as const
-/** A log entry of a move, a commit or a saga. */
-export type Step = (typeof MOVE_STEPS | typeof CANCEL_STEPS | typeof COMMIT_STEPS | typeof SAGA_STEPS)[number] | 'pre-commit'
+/** A log entry of a move, a commit or a saga. `voted` is no entry: a client has heard every yes, and sends its `pre-commit`. */
+export type Step = (typeof MOVE_STEPS | typeof CANCEL_STEPS | typeof COMMIT_STEPS | typeof SAGA_STEPS)[number] | 'voted' | 'pre-commit'
 
 export interface Timed {
   readonly atMs: number
@@ -44,8 +45,8 @@ export type ShardFault =
   | (Lasting & { readonly kind: 'blackout' })
   /** All clients die in the middle of their requests. New ones take their places. */
   | (Lasting & { readonly kind: 'client-crash' })
-  /** A share of the requests to groups is held for up to `lateMs`, or arrives again that much later. */
-  | (Lasting & { readonly kind: 'late-requests' | 'late-copies'; readonly share: number; readonly lateMs: number })
+  /** A share of the requests to groups, or of the answers to clients, is held for up to `lateMs`. `late-copies`: log entries are proposed again that much later. */
+  | (Lasting & { readonly kind: 'late-requests' | 'late-answers' | 'late-copies'; readonly share: number; readonly lateMs: number })
   | (Timed & { readonly kind: 'clock-jump'; readonly whom: Whom; readonly byMs: number })
   | (Lasting & { readonly kind: 'clock-drift'; readonly whom: Whom; readonly rate: number })
 
@@ -65,14 +66,16 @@ export type Scripted = Timed & (
   | { readonly kind: 'get' | 'count'; readonly key: string }
   | { readonly kind: 'put'; readonly key: string; readonly value: string })
 
-/** `filled` reads a key that was written before the run. `level` reads and writes at `read-your-writes`. */
-export const REQUEST_KINDS = ['register', 'kv', 'queue', 'counter', 'level', 'filled', 'scan', 'list-append', 'bank', 'saga'] as const
+/** `filled` reads a key that was written at the start, and `thinning` deletes one. `level` reads and writes at `read-your-writes`. */
+export const REQUEST_KINDS = ['register', 'kv', 'queue', 'counter', 'level', 'filled', 'thinning', 'scan', 'list-append', 'bank', 'saga'] as const
 export type RequestKind = (typeof REQUEST_KINDS)[number]
 
 export interface ShardWorkload {
   readonly clients: number
   /** Mean pause of a client between two requests. */
   readonly thinkMs: number
+  /** Clients make no pause for this long after each step of a move, so that their writes meet it. */
+  readonly rushMs: number
   /** A client gives a request up after this time. */
   readonly patienceMs: number
   /** Keys of each kind. */
@@ -105,6 +108,8 @@ export interface ShardPlan {
   readonly snapshotAfterEntries: number
   /** Size of the smallest page of a move. The largest is four times as large. */
   readonly pageBytes: number
+  /** The deadlines of members, where they differ from those of a real cluster. */
+  readonly commitTimes: Partial<CommitTimes>
   readonly workload: ShardWorkload
   readonly changes: readonly (Timed & TableWish)[]
   readonly faults: readonly ShardFault[]

@@ -32,7 +32,7 @@ export interface World {
   readonly cluster: ShardCluster
   readonly oracle: Oracle
   readonly histories: Histories
-  /** The filled keys whose write was acknowledged. */
+  /** The filled keys whose write was acknowledged, and that nobody has begun to delete. */
   readonly filled: string[]
   writeMsMax: number
 }
@@ -62,6 +62,7 @@ export class Requests {
     switch (kind) {
       case 'level': return this.#atLevel()
       case 'filled': return this.#readFilled()
+      case 'thinning': return this.#deleteFilled()
       case 'scan': return this.#scan()
       case 'list-append': return this.#lists(this.#some('t', random.integer(0, 3)), this.#some('t', random.integer(0, 3)))
       case 'bank': return random.next() < 0.3 ? this.#readAccounts() : this.#transfer()
@@ -153,9 +154,14 @@ export class Requests {
   * #readFilled(): Procedure<void> {
     const key = pick(this.#asker.random, this.#world.filled)
     const routed = key === undefined ? null : yield* this.#query({ kind: 'get', key })
-    if (routed?.kind !== 'answered' || key === undefined) return
+    if (routed?.kind !== 'answered' || key === undefined || !this.#world.filled.includes(key)) return
     this.#world.cluster.trace.counts.operationsOk++
     if (routed.reply.kind !== 'value' || textOf(routed.reply.value) !== filledValue(key)) this.#lost(`A read of ${key} misses what was written at the start.`)
+  }
+
+  * #deleteFilled(): Procedure<void> {
+    const { filled } = this.#world
+    for (const key of filled.splice(Math.floor(this.#asker.random.next() * filled.length), 1)) yield* this.#write({ kind: 'delete', key })
   }
 
   * #scan(): Procedure<boolean> {
@@ -164,7 +170,7 @@ export class Requests {
     if (routed.kind !== 'answered' || routed.reply.kind !== 'pairs') return false
     const { pairs, more } = routed.reply
     const keys = new Set(pairs.map(({ key }) => key))
-    const missed = owed.find((key) => !keys.has(key) && (!more || key < (pairs.at(-1)?.key ?? '')))
+    const missed = owed.find((key) => !keys.has(key) && this.#world.filled.includes(key) && (!more || key < (pairs.at(-1)?.key ?? '')))
     if (missed !== undefined) this.#lost(`A scan misses ${missed}, which was written at the start.`)
     if (keys.size < pairs.length) this.#world.cluster.fail({ invariant: 'One Owner', source: SOURCE, message: 'A scan shows a key twice.' })
     return true

@@ -24,6 +24,7 @@ export function shardFaultInWords(fault: ShardFault, struck?: readonly string[])
     case 'blackout': return 'All nodes lose power'
     case 'client-crash': return 'All clients die'
     case 'late-requests': return `${fault.share * 100} % of all requests are up to ${fault.lateMs} ms late`
+    case 'late-answers': return `${fault.share * 100} % of all answers to clients are up to ${fault.lateMs} ms late`
     case 'late-copies': return `${fault.share * 100} % of all log entries are proposed again, up to ${fault.lateMs} ms later`
     case 'clock-jump': return `The clock of ${named(fault.whom)} jumps ahead by ${fault.byMs} ms`
     case 'clock-drift': return `The clock of ${named(fault.whom)} runs at ${fault.rate} of its speed`

@@ -88,7 +88,7 @@ export const PLANTED_SHARD_BUGS = [
   },
   {
     ...OF_COMMITS, id: 'commit/read-past-lock', what: 'A transaction reads a key that a prepared transaction will write.',
-    violates: 'Strict Serializability, or before it Locked Until Resolved: a reader sees one half of a transaction.',
+    violates: 'Locked Until Resolved, and so Strict Serializability: a reader sees one half of a transaction.',
     edits: [{ file: `${COMMITS}/key-locks.ts`, text: 'this.#writers.get(name) ?? null', instead: 'null' }],
   },
   {

@@ -99,8 +99,8 @@ export class Contents {
   #compare(group: number, name: Name, value: string | null): void {
     const truth = this.#truth.get(name)?.value ?? null
     if (value === truth) return
-    if (truth === null) this.#fail('Nothing Back', `In group ${group}, ${name} holds ${value}, although it was taken away.`)
-    else this.#fail('Nothing Lost', `In group ${group}, ${name} holds ${value ?? 'nothing'}, and not ${truth}.`)
+    const isBack = value?.endsWith(truth ?? '') === true
+    this.#fail(isBack ? 'Nothing Back' : 'Nothing Lost', `In group ${group}, ${name} holds ${value ?? 'nothing'}, and must hold ${truth ?? 'nothing'}.`)
   }
 
   #fail(invariant: string, message: string): void {

@@ -1,4 +1,5 @@
 /** Applies each entry to a state of its own as soon as the first member has applied it, and hands what that changed to the models. */
+import { present } from '../../../core/base'
 import type { ShardTable } from '../../../core/observation'
 import {
   CONFIGURATION_GROUP, ConfigurationMachine, decodeLedgerRequest, decodeStep, ShardMachine, slotsIn, type LedgerRequest, type Step as MoveStep,
@@ -15,15 +16,10 @@ import { Contents, nameOf, read, writtenBy, type Name } from './contents'
 import { Sagas } from './sagas'
 import { Tables } from './tables'
 
-interface Entry {
-  readonly command: Uint8Array
-  readonly print: number
-  readonly replyPrint: number
-}
-
-interface Log<Machine> {
-  machine: Machine
-  readonly entries: Map<number, Entry>
+interface Log {
+  readonly machine: ConfigurationMachine | ShardMachine
+  /** The fingerprints of each entry, by its index. */
+  readonly prints: Map<number, { readonly command: number; readonly reply: number }>
 }
 
 function namedBy(command: Uint8Array, request: LedgerRequest | null): readonly Name[] {
@@ -39,7 +35,8 @@ export class Oracle implements Watcher {
   readonly sagas: Sagas
   readonly #cluster: ShardCluster
   readonly #tables: Tables
-  readonly #logs = new Map<number, Log<ConfigurationMachine | ShardMachine>>()
+  readonly #answers = new Map<string, { readonly print: number; readonly kind: string | undefined }>()
+  readonly #logs = new Map<number, Log>()
 
   constructor(cluster: ShardCluster) {
     this.#cluster = cluster
@@ -71,38 +68,23 @@ export class Oracle implements Watcher {
     const differs = (what: string): void => {
       cluster.fail({ invariant: 'State Machine Safety', source: SOURCES.stateMachineSafety, message: `${node.id} ${what} entry ${index} of ${groupInWords(group)} than was before.` }, node.id)
     }
-    const known = log.entries.get(index)
-    if (known?.print === print) return known.replyPrint === replyPrint ? undefined : differs('gives another answer to')
-    if (known !== undefined) {
-      differs('applies another command as')
-      this.#rewind(group, log, index)
-    }
+    const known = log.prints.get(index)
+    if (known?.command === print) return known.reply === replyPrint ? undefined : differs('gives another answer to')
+    if (known !== undefined) differs('applies another command as')
     cluster.trace.counts.invariantEvaluations++
-    const kept = command.slice()
-    const own = log.machine instanceof ShardMachine ? this.#applyToShard(log.machine, kept) : this.#applyToTable(log.machine, kept)
-    log.entries.set(index, { command: kept, print, replyPrint })
+    log.prints.set(index, { command: print, reply: replyPrint })
+    const own = log.machine instanceof ShardMachine ? this.#applyToShard(log.machine, command, reply) : this.#applyToTable(log.machine, command)
     if (fingerprint(own) !== replyPrint) differs('gives another answer to')
-    this.#copyLate(group, kept)
+    // A group whose disks lied has gone on from an earlier state.
+    if (known !== undefined || fingerprint(own) !== replyPrint) log.machine.restore(present(node.machines.get(group), 'the group runs').snapshot())
+    this.#copyLate(group, command)
   }
 
-  #newMachine(group: number): ConfigurationMachine | ShardMachine {
+  #logOf(group: number): Log {
     const { firstTable } = this.#cluster
-    return group === CONFIGURATION_GROUP ? new ConfigurationMachine(firstTable) : new ShardMachine(group, firstTable)
-  }
-
-  #logOf(group: number): Log<ConfigurationMachine | ShardMachine> {
-    const log = this.#logs.get(group) ?? { machine: this.#newMachine(group), entries: new Map<number, Entry>() }
+    const log = this.#logs.get(group) ?? { machine: group === CONFIGURATION_GROUP ? new ConfigurationMachine(firstTable) : new ShardMachine(group, firstTable), prints: new Map() }
     this.#logs.set(group, log)
     return log
-  }
-
-  /** A group whose disks lied goes on from an earlier state. */
-  #rewind(group: number, log: Log<ConfigurationMachine | ShardMachine>, index: number): void {
-    log.machine = this.#newMachine(group)
-    for (const [at, { command }] of log.entries) {
-      if (at < index) log.machine.apply(command)
-      else log.entries.delete(at)
-    }
   }
 
   #copyLate(group: number, command: Uint8Array): void {
@@ -110,7 +92,8 @@ export class Oracle implements Watcher {
     const lateMs = cluster.drawLateMs('late-copies')
     if (lateMs === null) return
     cluster.trace.did('late-copy')
-    cluster.call(cluster.nowMs + lateMs, () => { cluster.leaderOf(group)?.turn((member) => { member.driverOf(group)?.propose(command, () => undefined) }) })
+    const copy = command.slice()
+    cluster.call(cluster.nowMs + lateMs, () => { cluster.leaderOf(group)?.turn((member) => { member.driverOf(group)?.propose(copy, () => undefined) }) })
   }
 
   #applyToTable(machine: ConfigurationMachine, command: Uint8Array): Uint8Array {
@@ -120,7 +103,8 @@ export class Oracle implements Watcher {
     return reply
   }
 
-  #applyToShard(machine: ShardMachine, command: Uint8Array): Uint8Array {
+  /** The models judge `told`, the answer that the member gave. */
+  #applyToShard(machine: ShardMachine, command: Uint8Array, told: Uint8Array): Uint8Array {
     const { group } = machine
     const [step, request] = [decodeStep(command), decodeLedgerRequest(command)]
     const names = [...new Set([...namedBy(command, request), ...this.commits.pendingIn(group)])]
@@ -131,11 +115,21 @@ export class Oracle implements Watcher {
     const changes = seen.filter((each) => each.before !== each.after)
     if (step !== null && machine.hash() !== hashBefore) this.#moved(machine, step)
     if (request !== null) this.sagas.applied(group, request, changes)
-    this.commits.applied(machine, request, reply, seen)
+    this.commits.applied(machine, request, told, seen)
     for (const change of changes) for (const mark of this.contents.changed(group, change)) this.sagas.wrote(mark)
-    const answer = step === null && request === null ? decodeReply(reply)?.kind : null
-    if (answer === 'moved' || answer === 'locked') this.#cluster.trace.did(`told-${answer}`)
+    if (step === null && request === null && namedBy(command, null).length > 0) this.#answered(group, command, reply)
     return reply
+  }
+
+  /** Every copy of a client's write gets the first answer, or none. */
+  #answered(group: number, command: Uint8Array, reply: Uint8Array): void {
+    const [name, print, kind] = [`${group} ${fingerprint(command)}`, fingerprint(reply), decodeReply(reply)?.kind]
+    if (kind === 'moved' || kind === 'locked') this.#cluster.trace.did(`told-${kind}`)
+    if (kind === 'already-answered' || kind === 'session-expired' || kind === 'too-many-outstanding') return
+    const first = this.#answers.get(name) ?? { print, kind }
+    this.#answers.set(name, first)
+    if (first.print === print) return
+    this.#cluster.fail({ invariant: 'Exactly-Once', source: SOURCES.exactlyOnce, message: `Group ${group} answered a write with ${first.kind}, and answers its copy differently: ${kind}.` })
   }
 
   #moved(machine: ShardMachine, step: MoveStep): void {
@@ -158,6 +152,7 @@ export class Oracle implements Watcher {
       case 'reopen': tell(null, 'opens the slots to transactions again'); break
       case 'settle': tell(null, `takes version ${step.version} of its slots from the table`)
     }
+    if (step.kind !== 'settle' && step.kind !== 'forget') cluster.movedAtMs = cluster.nowMs
     const gained = this.contents.serves(machine)
     if (gained > 0 && step.kind === 'thaw') cluster.trace.did('taken-back-after-freeze')
     if (gained > 0 && step.kind === 'load' && move) this.contents.arrived(slotsIn(move.slots))
