@@ -34,6 +34,7 @@ export function configuration({ electron, staged, output, isFast }) {
     publish: null,
     extraResources: [{ from: path.join(staged, 'beside'), to: '.' }],
     afterPack,
+    protocols: [{ name: 'Quorate', schemes: ['quorate'] }],
     linux: {
       executableName: 'quorate', icon: inRoot('resources', 'icons'), category: 'System;Monitor', synopsis: 'console for replicated systems', syncDesktopName: true,
       desktop: { entry: { GenericName: 'Cluster console', 'GenericName[zh_CN]': '集群控制台', Keywords: 'cluster;quorum;replication;raft;etcd;' } },

@@ -15,7 +15,7 @@ export interface DesktopApi {
   readonly platform: string
   /** Asks where to, and writes. A null path: the person cancelled. */
   saveFile(suggestedName: string, content: string | Uint8Array): Promise<Result<{ readonly path: string | null }>>
-  /** A text file (PEM) chosen by the person; null: cancelled. */
+  /** A text file chosen by the person; null: cancelled. */
   openTextFile(title: string): Promise<Result<{ readonly name: string; readonly text: string } | null>>
   /**
    * Asks for a connection to the console service. As soon as the service runs, a message event with data PORT_MESSAGE and
@@ -25,6 +25,8 @@ export interface DesktopApi {
   connect(): void
   /** Called when the person clicked a notification of a cluster, or of one of its incidents. A later listener replaces an earlier one. */
   onShowCluster(listener: (clusterId: string, incidentId: string | null) => void): void
+  /** Called with a `quorate:` link that the system handed to the app. Anybody may have written it. A later listener replaces an earlier one. */
+  onOpenLink(listener: (link: string) => void): void
 }
 
 /** Channels between the preload script and the main process; there are no others. */
@@ -36,4 +38,6 @@ export const DESKTOP_CHANNELS = {
   port: 'desktop.port',
   /** From the main process, with a cluster's id, and an incident's id or null. */
   showCluster: 'desktop.showCluster',
+  /** From the main process, with a `quorate:` link. */
+  openLink: 'desktop.openLink',
 } as const

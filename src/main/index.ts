@@ -9,7 +9,7 @@ import type { ErrorLog } from './desktop/error-log'
 import { registerAppScheme } from './desktop/scheme'
 import { hardenEverything } from './desktop/security'
 import { runInTerminal } from './desktop/terminal'
-import { isPackaged, roleOf } from './installed'
+import { isPackaged, LINK_SCHEME, linkAmong, roleOf } from './installed'
 
 const EXIT_USAGE = 2
 const EXIT_REFUSED = 64
@@ -67,16 +67,28 @@ function runDesktop(): void {
   runNetworkInMain()
   registerAppScheme()
   hardenEverything(log)
+  let firstLink = linkAmong(process.argv)
+  let openLink = (link: string | null): void => void (firstLink = link)
+  // On macOS the link that starts the app comes before `ready`.
+  app.on('open-url', (event, url) => {
+    event.preventDefault()
+    openLink(linkAmong([url]))
+  })
+  // On Linux and macOS the package names the scheme.
+  if (isPackaged && process.platform === 'win32') app.setAsDefaultProtocolClient(LINK_SCHEME)
   // `ready` is held back until this module is evaluated, so it must not be awaited at its top level.
   void app.whenReady().then(() => {
-    const desktop = new Desktop({ out: path.join(import.meta.dirname, '..'), dataDirectory, firstCluster, log })
-    app.on('second-instance', () => desktop.show())
+    // A link starts no cluster, not even the first one.
+    const desktop = new Desktop({ out: path.join(import.meta.dirname, '..'), dataDirectory, firstCluster: firstCluster && firstLink === null, log })
+    openLink = (link) => (link === null ? desktop.show() : desktop.openLink(link))
+    app.on('second-instance', (_event, argv) => openLink(linkAmong(argv)))
     app.on('activate', () => desktop.show())
     app.on('before-quit', (event) => desktop.beforeQuit(event))
     app.on('window-all-closed', () => {
       if (process.platform !== 'darwin') app.quit()
     })
     desktop.start()
+    if (firstLink !== null) desktop.openLink(firstLink)
   })
 }
 

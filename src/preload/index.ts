@@ -7,23 +7,27 @@ ipcRenderer.on(DESKTOP_CHANNELS.port, (event) => {
   window.postMessage(PORT_MESSAGE, window.location.origin, [...event.ports])
 })
 
-type Listener = Parameters<DesktopApi['onShowCluster']>[0]
-/** A notification may open the window: then its click comes before the page listens. */
-let early: Parameters<Listener> | null = null
-let showCluster: Listener = (...target) => void (early = target)
-ipcRenderer.on(DESKTOP_CHANNELS.showCluster, (_event, clusterId: unknown, incidentId: unknown) => {
-  if (typeof clusterId === 'string') showCluster(clusterId, typeof incidentId === 'string' ? incidentId : null)
-})
+/** A notification or a link may open the window: then its message comes before the page listens. Returns how the page begins to listen. */
+function heldBack<Values extends unknown[]>(channel: string, read: (...given: unknown[]) => Values | null): (listener: (...values: Values) => void) => void {
+  let early: Values | null = null
+  let hear = (...values: Values): void => void (early = values)
+  ipcRenderer.on(channel, (_event, ...given: unknown[]) => {
+    const values = read(...given)
+    if (values) hear(...values)
+  })
+  return (listener) => {
+    hear = listener
+    if (early) listener(...early)
+    early = null
+  }
+}
 
 const api: DesktopApi = {
   platform: process.platform,
   saveFile: (suggestedName, content) => ipcRenderer.invoke(DESKTOP_CHANNELS.saveFile, { suggestedName, content }),
   openTextFile: (title) => ipcRenderer.invoke(DESKTOP_CHANNELS.openTextFile, { title }),
   connect: () => ipcRenderer.send(DESKTOP_CHANNELS.connect),
-  onShowCluster: (listener) => {
-    showCluster = listener
-    if (early) listener(...early)
-    early = null
-  },
+  onShowCluster: heldBack<[string, string | null]>(DESKTOP_CHANNELS.showCluster, (clusterId, incidentId) => (typeof clusterId === 'string' ? [clusterId, typeof incidentId === 'string' ? incidentId : null] : null)),
+  onOpenLink: heldBack<[string]>(DESKTOP_CHANNELS.openLink, (link) => (typeof link === 'string' ? [link] : null)),
 }
 contextBridge.exposeInMainWorld(DESKTOP_API, api)

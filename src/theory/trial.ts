@@ -1,6 +1,6 @@
 /** One run of a scenario with one seed, judged. */
 import { present, seededRandom } from '../core/base'
-import { scriptedPlan, type SimulationPlan } from '../sim'
+import { scriptedPlan, type FaultEvent, type SimulationPlan } from '../sim'
 import { invariantsOf, judgeRun, type Check } from './checks'
 import type { Finding, Outcome } from './finding'
 import type { Scenario, Search, Settings, Side } from './scenario'
@@ -11,7 +11,11 @@ export interface TrialSide {
   readonly title: Text
   /** `new Simulation(plan)` gives the same run again, to step through, fork and draw. Absent if the simulator did not run it. */
   readonly plan?: SimulationPlan
+  /** Of a side without a plan that can be played all the same. A step goes to the next stop. */
+  readonly timeline?: { readonly durationMs: number; readonly stopsMs: readonly number[]; readonly faults?: readonly FaultEvent[] }
 }
+
+export type PlannedSide = Required<Pick<TrialSide, 'title' | 'plan'>>
 
 export interface Trial {
   readonly seed: number
@@ -30,13 +34,13 @@ export const isNeverAll = ({ runs }: Scenario): boolean => 'claim' in runs
 const checksOf = ({ runs }: Scenario, settings: Settings): readonly Check[] => tuned<readonly Check[]>(runs.checks, settings)
 
 /** Returns the plans of a scenario on the simulator, without running them. */
-export function plansOf(scenario: Scenario, settings: Settings, seed: number, sides = scenario.runs.sides): readonly Required<TrialSide>[] {
+export function plansOf(scenario: Scenario, settings: Settings, seed: number, sides = scenario.runs.sides): readonly PlannedSide[] {
   const invariants = invariantsOf(checksOf(scenario, settings))
   return tuned<readonly Side[]>(sides, settings).map(({ title, story }) => ({ title, plan: scriptedPlan(story, seed, invariants) }))
 }
 
 /** Runs these plans and judges them by the scenario's checks. A fork is judged so, too. */
-export function judgePlans(scenario: Scenario, settings: Settings, sides: readonly Required<TrialSide>[]): Trial {
+export function judgePlans(scenario: Scenario, settings: Settings, sides: readonly PlannedSide[]): Trial {
   const checks = checksOf(scenario, settings)
   const bySide = sides.map(({ plan }, side) => judgeRun(plan, checks, side))
   const findings = bySide.flat()

@@ -15,7 +15,7 @@ describe('the doors of the main process', () => {
   })
 
   it('are these and no others', () => {
-    expect(Object.values(DESKTOP_CHANNELS).sort()).toEqual(['desktop.connect', 'desktop.openTextFile', 'desktop.port', 'desktop.saveFile', 'desktop.showCluster'])
+    expect(Object.values(DESKTOP_CHANNELS).sort()).toEqual(['desktop.connect', 'desktop.openLink', 'desktop.openTextFile', 'desktop.port', 'desktop.saveFile', 'desktop.showCluster'])
     expect(Object.keys(desktopContract).sort()).toEqual(['desktop.openTextFile', 'desktop.saveFile'])
   })
 

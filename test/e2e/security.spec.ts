@@ -164,7 +164,7 @@ test('the page has exactly the agreed functions of the desktop', async () => {
     frozen: Object.isFrozen(window.quorateDesktop),
     node: ['require', 'process', 'module', 'Buffer', 'ipcRenderer', 'electron'].filter((name) => name in window),
   }))
-  expect(seen).toEqual({ keys: ['connect', 'onShowCluster', 'openTextFile', 'platform', 'saveFile'], frozen: true, node: [] })
+  expect(seen).toEqual({ keys: ['connect', 'onOpenLink', 'onShowCluster', 'openTextFile', 'platform', 'saveFile'], frozen: true, node: [] })
 })
 
 test('input that was not agreed is refused and does no harm', async () => {

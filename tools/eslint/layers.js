@@ -75,12 +75,14 @@ export const LAYERS = [
   row(`${R}/bridge/fake`, ['src/contract', 'src/core', 'src/wire', `${R}/bridge`], false, []),
   row(`${R}/composables`, ['src/contract', 'src/core', 'src/wire', `${R}/bridge`, `${R}/ui/intl`, `${R}/ui/ticking`], false, ['vue', 'pinia', 'vue-i18n', 'chart.js']),
   // Parts of screens that several screens show, drawn with the components.
-  ...['consensus', 'drawing', 'engines', 'fence', 'sandbox', 'shards', 'spans'].map((each) => row(`${R}/composables/${each}`, ['src/contract', 'src/core', `${R}/bridge`, `${R}/composables`, `${R}/ui`], false, ['vue', 'pinia', 'vue-i18n', 'lucide-vue-next'])),
+  ...['consensus', 'drawing', 'engines', 'fence', 'history', 'sandbox', 'shards', 'spans'].map((each) => row(`${R}/composables/${each}`, ['src/contract', 'src/core', `${R}/bridge`, `${R}/composables`, `${R}/ui`], false, ['vue', 'pinia', 'vue-i18n', 'lucide-vue-next'])),
   row(`${R}/composables/incidents`, [...FEATURE_MAY, 'src/wire'], false, VUE),
   row(`${R}/composables/groups`, FEATURE_MAY, false, VUE),
   row(`${R}/composables/ranking`, FEATURE_MAY, false, VUE),
   // The simulator runs in a worker of the window.
+  row(`${R}/composables/simulation`, [...FEATURE_MAY, 'src/sim', 'src/theory'], false, VUE),
   row(`${R}/features/simulator`, [...FEATURE_MAY, 'src/sim'], false, VUE),
+  row(`${R}/features/theory`, [...FEATURE_MAY, 'src/sim', 'src/theory'], false, VUE),
   row(`${R}/features/*`, FEATURE_MAY, false, [...VUE, 'chart.js', '@tanstack/vue-virtual', 'reka-ui']),
   row(`${R}/app`, ['src/contract', 'src/core', 'src/wire', R], false, [...VUE, 'reka-ui', '@fontsource-variable/inter', '@fontsource-variable/jetbrains-mono']),
 ]

@@ -9,7 +9,7 @@ import { bindDesktop } from './ipc'
 import { desktopCalls } from './calls'
 import { ConsoleProcess } from './console-process'
 import type { ErrorLog } from './error-log'
-import { bringToFront, openWindow, preloadScript, showCluster } from './main-window'
+import { bringToFront, openWindow, preloadScript, showIn } from './main-window'
 import { setMenu } from './menu'
 import { notify } from './notifications'
 import { serveApp } from './scheme'
@@ -84,7 +84,11 @@ export class Desktop {
   show(clusterId: string | null = null, incidentId: string | null = null): void {
     const window = this.#window ?? this.#open()
     if (clusterId === null) bringToFront(window)
-    else showCluster(window, clusterId, incidentId)
+    else showIn(window, 'showCluster', clusterId, incidentId)
+  }
+
+  openLink(link: string): void {
+    showIn(this.#window ?? this.#open(), 'openLink', link)
   }
 
   #setTheme(theme: 'system' | 'light' | 'dark'): void {

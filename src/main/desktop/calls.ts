@@ -37,7 +37,7 @@ export function desktopCalls(log: ErrorLog): DesktopHandlers {
       const file = filePaths[0]
       if (canceled || file === undefined) return ok(null)
       try {
-        if ((await stat(file)).size > TEXT_FILE_BYTES_MAX) return fail('too-large', 'This file is larger than 256 KiB.', 'Choose a PEM file.')
+        if ((await stat(file)).size > TEXT_FILE_BYTES_MAX) return fail('too-large', 'This file is larger than 256 KiB.', 'Choose a smaller text file.')
         return ok({ name: path.basename(file), text: await readFile(file, 'utf8') })
       } catch (error) {
         log.write('file not read', error)

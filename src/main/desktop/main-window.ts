@@ -102,9 +102,10 @@ export function bringToFront(window: BrowserWindow): void {
   window.focus()
 }
 
-export function showCluster(window: BrowserWindow, clusterId: string, incidentId: string | null): void {
+/** Brings the window to the front, and tells its page what to show. */
+export function showIn(window: BrowserWindow, what: 'showCluster' | 'openLink', ...values: readonly (string | null)[]): void {
   bringToFront(window)
-  const send = (): void => window.webContents.send(DESKTOP_CHANNELS.showCluster, clusterId, incidentId)
+  const send = (): void => window.webContents.send(DESKTOP_CHANNELS[what], ...values)
   if (window.webContents.isLoading()) window.webContents.once('did-stop-loading', send)
   else send()
 }

@@ -5,8 +5,8 @@ import { openLink } from './external'
 import type { ErrorLog } from './error-log'
 import { isAppUrl, isSamePage } from './origin'
 
-/** Copying text on a click. Everything else is refused. */
-const PERMISSIONS_GRANTED: readonly string[] = ['clipboard-sanitized-write']
+/** Copying text on a click, and the full screen for presenting. Everything else is refused. */
+const PERMISSIONS_GRANTED: readonly string[] = ['clipboard-sanitized-write', 'fullscreen']
 const SCHEMES_LOADED: readonly string[] = ['app:', 'data:', 'devtools:']
 
 function hardenSession(session: Session, log: ErrorLog): void {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { roleOf, WITHOUT_PAGE } from '.'
 
 it('switches alone open the window', () => {
-  for (const argv of [[], ['--no-sandbox'], ['--data', 'serve'], ['--lang=zh-CN', '--data=x', '--no-sandbox-cluster']]) expect(roleOf(argv)).toEqual({ kind: 'window' })
+  for (const argv of [[], ['--no-sandbox'], ['QUORATE://theory/cap?x=1 cluster destroy'], ['--data', 'serve'], ['--lang=zh-CN', '--data=x', '--no-sandbox-cluster']]) expect(roleOf(argv)).toEqual({ kind: 'window' })
 })
 
 it('a command gets every word that was meant for it, so that a misplaced --data is refused and not dropped', () => {

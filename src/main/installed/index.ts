@@ -20,14 +20,22 @@ const ANSWERED_IN_TERMINAL = ['--help', '-h', '--version', '-V', '--json']
 export const asAgent = (entry: string): string[] => (isPackaged ? [...WITHOUT_PAGE, AGENT] : [entry])
 export const asCommand = (words: readonly string[]): string[] => [...(isPackaged ? [...WITHOUT_PAGE, '--'] : process.argv.slice(1, 2)), ...words]
 
+export const LINK_SCHEME = 'quorate'
+/** Longer links are cut: the page reads no more. */
+const LINK_CHARACTERS_MAX = 16_384
+const isLink = (word: string): boolean => word.toLowerCase().startsWith(`${LINK_SCHEME}:`)
+
+/** Returns the link among the arguments with which the system starts the app, or null. Only the page interprets it. */
+export const linkAmong = (argv: readonly string[]): string | null => argv.find(isLink)?.slice(0, LINK_CHARACTERS_MAX) ?? null
+
 export type Role = { readonly kind: 'window' } | { readonly kind: 'agent' | 'cli'; readonly words: readonly string[] }
 
-/** Returns what the executable of a package is with these arguments. Switches alone open the window. */
+/** Returns what the executable of a package is with these arguments. Switches and links open the window. */
 export function roleOf(argv: readonly string[]): Role {
   const from = argv.findIndex((word) => !WITHOUT_PAGE.some((each) => each === word))
   const words = from < 0 ? [] : argv.slice(from)
   if (words[0] === AGENT) return { kind: 'agent', words: [] }
   if (words[0] === '--') return { kind: 'cli', words: words.slice(1) }
-  const isCommand = words.some((word, at) => words[at - 1] !== '--data' && (!word.startsWith('-') || ANSWERED_IN_TERMINAL.includes(word)))
+  const isCommand = words.some((word, at) => words[at - 1] !== '--data' && !isLink(word) && (!word.startsWith('-') || ANSWERED_IN_TERMINAL.includes(word)))
   return isCommand ? { kind: 'cli', words } : { kind: 'window' }
 }

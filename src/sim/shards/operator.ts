@@ -10,7 +10,7 @@ const LOOK_EVERY_MS = 200
 
 function changeOf(wish: TableWish, table: ShardTable, ids: readonly string[]): TableChange {
   const after = table.plan.id
-  const nodes = ids.filter((id) => !('without' in wish && wish.without.includes(id))).map((id) => ({ id, zone: null }))
+  const nodes = ids.filter((id) => !('without' in wish && wish.without?.includes(id))).map((id) => ({ id, zone: null }))
   const group = table.groups[('nth' in wish ? wish.nth : 0) % table.groups.length]?.id ?? 0
   switch (wish.kind) {
     case 'cancel':

@@ -32,7 +32,7 @@ export function shardFaultInWords(fault: ShardFault, struck?: readonly string[])
   }
 }
 
-const wishInWords = (wish: TableWish): string => `An operator asks for ${wish.kind}${'without' in wish && wish.without.length > 0 ? ` without ${wish.without.join(', ')}` : ''}`
+const wishInWords = (wish: TableWish): string => `An operator asks for ${wish.kind}${'without' in wish && wish.without?.length ? ` without ${wish.without.join(', ')}` : ''}`
 
 /** Returns what the plan is made of, and its schedule. */
 export function shardPlanInWords({ seed, profile, nodes, groups, commit, synchrony, network, workload, changes, faults }: ShardPlan): readonly string[] {

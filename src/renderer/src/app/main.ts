@@ -47,6 +47,7 @@ async function start(): Promise<void> {
   }
   if (desktop) desktop.onShowCluster(show)
   else notifyInBrowser(client, show)
+  desktop?.onOpenLink((link) => void router.push({ name: 'theory', query: { link } }))
 }
 
 void start()

@@ -13,6 +13,8 @@ declare module 'vue-router' {
   interface RouteMeta {
     /** The page has a time of its own: the keys of time are its own, too, and not the time bar's. */
     readonly ownTime?: true
+    /** The page follows its address by itself, and is not built again when that changes. */
+    readonly ownAddress?: true
   }
 }
 
@@ -25,6 +27,7 @@ const routes: RouteRecordRaw[] = [
   { path: '/hosts', name: 'hosts', component: page('hosts') },
   { path: '/settings', name: 'settings', component: page('settings') },
   { path: '/simulator', name: 'simulator', component: page('simulator'), meta: { ownTime: true } },
+  { path: '/theory/:id(.*)?', name: 'theory', component: page('theory'), meta: { ownTime: true, ownAddress: true } },
   {
     path: '/clusters/:clusterId', component: () => import('./shell/ClusterFrame.vue'), props: true,
     children: [

@@ -61,7 +61,7 @@ export async function openTextFile(title: string): Promise<Result<{ readonly nam
     input.addEventListener('change', () => {
       const file = input.files?.[0]
       if (!file) return resolve(ok(null))
-      if (file.size > FILE_BYTES_MAX) return resolve(fail('too-large', `${file.name} is larger than 256 KB.`, 'Choose a PEM file.'))
+      if (file.size > FILE_BYTES_MAX) return resolve(fail('too-large', `${file.name} is larger than 256 KB.`, 'Choose a smaller text file.'))
       file.text().then((text) => resolve(ok({ name: file.name, text })), () => resolve(fail('read-failed', `${file.name} could not be read.`)))
     })
     input.click()

@@ -23,7 +23,7 @@ function retry(): void {
   attempt.value += 1
 }
 // A page that opens a group in its drawer stays as it is.
-watch(() => JSON.stringify([route.path, route.hash, { ...route.query, group: undefined }]), retry)
+watch(() => JSON.stringify([route.path, route.hash, { ...route.query, group: undefined }]), () => { if (failure.value || !route.meta.ownAddress) retry() })
 const reload = (): void => location.reload()
 </script>
 

@@ -3,7 +3,7 @@
 import { computed, ref, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import { FlaskConical, LayoutList, Plus, Search, Server, Settings } from 'lucide-vue-next'
+import { FlaskConical, GraduationCap, LayoutList, Plus, Search, Server, Settings } from 'lucide-vue-next'
 import { useClusters, useHeight, useRanking } from '../../composables'
 import { DropdownMenu, IconButton, Tooltip } from '../../ui'
 import { initialsOf } from './initials'
@@ -75,6 +75,9 @@ const add = (id: string): void => void router.push({ name: id })
     </DropdownMenu>
     <Tooltip :text="t('simulator.title')" side="right">
       <RouterLink class="item" to="/simulator" :aria-label="t('simulator.title')" active-class=""><FlaskConical :size="18" aria-hidden="true" /></RouterLink>
+    </Tooltip>
+    <Tooltip :text="t('shell.rail.theory')" side="right">
+      <RouterLink class="item" to="/theory" :aria-label="t('shell.rail.theory')" :aria-current="$route.name === 'theory' ? 'page' : undefined" active-class=""><GraduationCap :size="18" aria-hidden="true" /></RouterLink>
     </Tooltip>
     <IconButton class="item" :label="t('shell.rail.palette')" keys="Ctrl+Shift+P" size="l" @press="$emit('palette')"><Search :size="17" /></IconButton>
     <Tooltip :text="t('shell.rail.settings')" side="right">

@@ -4,6 +4,7 @@ import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import { useClusters, useConnection, useRanking, useSentence } from '../../composables'
+import { useScenarioCommands } from '../../features/theory/commands'
 import { LoadingState } from '../../ui'
 import HostQuestions from '../questions/HostQuestions.vue'
 import Bands from './Bands.vue'
@@ -28,9 +29,10 @@ const keysOpen = ref(false)
 const page = useTemplateRef<HTMLElement>('page')
 useKeyDispatch()
 useShellCommands({ openPalette: () => (paletteOpen.value = true), openKeys: () => (keysOpen.value = true) })
+useScenarioCommands(paletteOpen)
 
 const clusterId = computed(() => String(route.params['clusterId'] ?? ''))
-const TITLES: Readonly<Record<string, string>> = { settings: 'shell.rail.settings', attach: 'shell.rail.attach', hosts: 'hosts.page.title', 'take-up': 'hosts.takeUp.title' }
+const TITLES: Readonly<Record<string, string>> = { settings: 'shell.rail.settings', attach: 'shell.rail.attach', hosts: 'hosts.page.title', theory: 'shell.rail.theory', 'take-up': 'hosts.takeUp.title' }
 const title = computed(() => {
   const cluster = clusters.byId(clusterId.value)
   const status = cluster && ranking.statusOf(cluster.id)

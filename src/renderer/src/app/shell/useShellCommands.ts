@@ -66,6 +66,7 @@ export function useShellCommands(open: { readonly openPalette: () => void; reado
       { id: 'go.overview', text: t('shell.rail.overview'), group: goTo, keys: 'G', run: () => go('overview') },
       { id: 'go.hosts', text: t('shell.rail.hosts'), group: goTo, run: () => go('hosts') },
       { id: 'go.simulator', text: t('simulator.title'), group: goTo, run: () => go('simulator') },
+      { id: 'go.theory', text: t('shell.rail.theory'), group: goTo, run: () => go('theory') },
       { id: 'go.settings', text: t('shell.rail.settings'), group: goTo, keys: 'Mod+,', run: () => go('settings') },
       { id: 'add.local', text: t('shell.rail.startLocal'), group: action, run: () => go('welcome') },
       { id: 'add.attach', text: t('shell.rail.attach'), group: action, run: () => go('attach') },

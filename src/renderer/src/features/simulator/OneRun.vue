@@ -3,25 +3,22 @@
 import { computed, onBeforeUnmount, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { derive, NO_LEADER } from '../../../../core/observe'
-import { useKeys, useSentence } from '../../composables'
+import { useKeys } from '../../composables'
 import MatrixTable from '../../composables/consensus/MatrixTable.vue'
-import { drawingNodes, kindText } from '../../composables/drawing/drawing'
-import { Badge, EmptyState, Figure, Notice, Panel, Segmented, StateMark } from '../../ui'
-import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
-import { hueOfKind, MESSAGE_SHAPE, type DrawingLink, type DrawingMessage } from '../../ui/drawing/glyphs'
-import BranchTimelines from './BranchTimelines.vue'
-import EventList from './EventList.vue'
-import FaultTools from './FaultTools.vue'
-import LogColumns from './LogColumns.vue'
+import { Badge, EmptyState, Figure, Notice, Panel, Segmented } from '../../ui'
+import BranchTimelines from '../../composables/simulation/BranchTimelines.vue'
+import EventList from '../../composables/simulation/EventList.vue'
+import FaultTools from '../../composables/simulation/FaultTools.vue'
+import LogColumns from '../../composables/simulation/LogColumns.vue'
+import RunDrawing from '../../composables/simulation/RunDrawing.vue'
 import RunState from './RunState.vue'
 import SetupPanel from './SetupPanel.vue'
-import Transport from './Transport.vue'
+import Transport from '../../composables/simulation/Transport.vue'
 import ViolationPanel from './ViolationPanel.vue'
-import { cutLinks, processesOf, splitFault } from './choices'
+import { splitFault } from '../../composables/simulation/faults'
 import { useSimulator } from './useSimulator'
 
 const { t } = useI18n()
-const say = useSentence()
 const simulator = useSimulator()
 const tool = ref<'look' | 'partition'>('look')
 const selected = ref<string | null>(null)
@@ -33,26 +30,6 @@ const FAR_MS = 1_000
 const frame = computed(() => simulator.frame)
 const derivation = computed(() => (frame.value ? derive(frame.value.moment, frame.value.moment.atMs) : null))
 const ids = computed(() => (frame.value?.nodes ?? []).map((node) => node.id))
-const processes = computed(() => processesOf(frame.value?.nodes ?? []))
-const liars = computed(() => new Set((frame.value?.nodes ?? []).filter((node) => node.isByzantine).map((node) => node.id)))
-const nodes = computed(() => drawingNodes(derivation.value?.topology.nodes ?? [], processes.value, t).map((node) => (
-  liars.value.has(node.id) ? { ...node, roleText: `${node.roleText} · ${t('simulator.lies')}`, description: `${node.description}, ${t('simulator.lies')}` } : node)))
-const links = computed((): readonly DrawingLink[] => {
-  const now = frame.value
-  const cut = cutLinks((now?.faults ?? []).filter((fault) => fault.isInForce).map((fault) => fault.what), ids.value)
-  return ids.value.flatMap((from) => ids.value.filter((to) => to !== from).map((to) => {
-    const isCut = cut.has(`${from}>${to}`)
-    return { from, to, state: isCut ? 'down' as const : 'up' as const, weight: 1, rttText: null, rateText: null, faulted: isCut, description: t('drawing.linkTitle', { from, to }) }
-  }))
-})
-const messages = computed((): readonly DrawingMessage[] => {
-  const now = frame.value
-  return now === null ? [] : now.messages.map((one) => ({
-    key: String(one.id), from: one.from, to: one.to, kind: kindText(one.message, t), lost: one.lost, progress: (now.nowMs - one.sentMs) / Math.max(1, one.arrivesMs - one.sentMs),
-  }))
-})
-const sentence = computed(() => (derivation.value ? say(derivation.value.sentence) : ''))
-const kinds = computed(() => [...new Set(messages.value.map((message) => message.kind))].sort())
 const badges = computed(() => {
   const now = frame.value
   const { isShortened } = simulator.origin
@@ -112,9 +89,7 @@ useKeys('', [
         <div class="pair wide">
           <Panel :heading="t('simulator.drawing')" flush>
             <template #tools><Segmented v-model="tool" :label="t('lab.tool')" :options="[{ value: 'look', text: t('simulator.look') }, { value: 'partition', text: t('lab.tools.partition') }]" /></template>
-            <p class="state" :class="derivation?.state"><StateMark bare :state="derivation?.state ?? 'unknown'" :size-px="14" aria-hidden="true" /> {{ sentence }}</p>
-            <div class="stage"><ClusterDrawing :label="t('simulator.drawing')" :nodes="nodes" :links="links" :messages="messages" :selected-node="selected" :draws-line="tool === 'partition'" @select="selected = $event" @clear="selected = null" @split="split" /></div>
-            <ul class="kinds" :aria-label="t('simulator.kinds')"><li v-for="kind of kinds" :key="kind"><svg viewBox="-7 -6 16 12" width="12" height="9" aria-hidden="true"><path :d="MESSAGE_SHAPE" :fill="hueOfKind(kind)" /></svg>{{ kind }}</li></ul>
+            <RunDrawing v-model:selected="selected" class="stage" :frame="frame" :draws-line="tool === 'partition'" @split="split" />
           </Panel>
           <Panel v-if="areEventsBeside" :heading="t('simulator.eventList.heading')" flush><EventList :events="frame.events" :protocol="frame.plan.protocol" @seek="seek" /></Panel>
           <Panel v-else-if="!isForked" :heading="t('simulator.logs.heading')" flush><LogColumns :logs="frame.logs" /></Panel>
@@ -146,10 +121,7 @@ useKeys('', [
 .across { grid-column: 1 / -1; }
 @media (min-width: 1181px) { .beside { grid-area: 1 / 2 / 3; } }
 @media (min-width: 861px) { .columns .side { position: sticky; top: 0; max-height: calc(100vh - 56px); overflow-y: auto; } }
-.stage { height: 380px; }
-.state { display: flex; align-items: center; gap: var(--space-2); min-height: 40px; padding: var(--space-2) var(--space-3) 0; font-size: var(--text-s); }
-.kinds { display: flex; flex-wrap: wrap; gap: 0 var(--space-3); height: 40px; padding: 0 var(--space-3); overflow: hidden; font-size: var(--text-s); color: var(--text-2); white-space: nowrap; }
-.kinds li { display: inline-flex; align-items: center; gap: 5px; }
+.stage { height: 460px; }
 .counts { display: grid; grid-template-columns: repeat(3, minmax(0, 1fr)); gap: var(--space-3); }
 @media (min-height: 800px) and (min-width: 1181px) {
   .run { position: sticky; top: calc(-1 * var(--space-3)); z-index: 1; }

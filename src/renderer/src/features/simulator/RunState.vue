@@ -4,8 +4,8 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { StateMark } from '../../ui'
 import { factsOf } from './facts'
-import type { SimulatorFrame } from './messages'
-import { faultPhrase, inWords } from './phrases'
+import type { SimulatorFrame } from '../../composables/simulation/messages'
+import { faultPhrase, inWords } from '../../composables/simulation/phrases'
 
 const props = defineProps<{ frame: SimulatorFrame; isBeyond: boolean }>()
 const { t } = useI18n()

@@ -7,7 +7,7 @@ import { failuresTolerated } from '../../../../core/observe'
 import { PROTOCOL_NAMES, PROTOCOLS } from '../../../../core/protocols'
 import { PROFILES } from '../../../../sim'
 import { Button, Checkbox, Field, IconButton, Notice, NumberInput, Segmented, Select } from '../../ui'
-import { FAULT_GROUPS, hasBeyond, isSuited, nodeCounts, SEED_MAX, type Choices, type FaultGroup, type Protocol } from './choices'
+import { FAULT_GROUPS, hasBeyond, isSuited, nodeCounts, SEED_MAX, type Choices, type FaultGroup, type Protocol } from '../../composables/simulation/choices'
 
 const SYNCHRONY_NAMES = ['drawn', 'synchronous', 'partially-synchronous', 'asynchronous'] as const
 

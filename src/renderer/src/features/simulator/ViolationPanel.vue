@@ -5,8 +5,8 @@ import { useI18n } from 'vue-i18n'
 import { Scissors, X } from 'lucide-vue-next'
 import type { SimulationPlan, Violation } from '../../../../sim'
 import { Button, Notice, Spinner } from '../../ui'
-import type { ShortestRun } from './messages'
-import { clockOf, eventPhrase, inWords } from './phrases'
+import type { ShortestRun } from '../../composables/simulation/messages'
+import { clockOf, eventPhrase, inWords } from '../../composables/simulation/phrases'
 
 const props = defineProps<{ violation: Violation; shortest: ShortestRun | null; isExplaining: boolean }>()
 const emit = defineEmits<{ explain: []; stop: []; open: [plan: SimulationPlan]; seek: [atMs: number] }>()

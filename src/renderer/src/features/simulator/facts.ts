@@ -1,7 +1,7 @@
 /** What a plan is made of beside its faults, as phrases: the system model, how reads are made safe, who lies, whose clock is wrong. Pure. */
 import { PROTOCOLS } from '../../../../core/protocols'
 import type { SimulationPlan } from '../../../../sim'
-import { clockOf, faultPhrase, type Phrase } from './phrases'
+import { clockOf, faultPhrase, type Phrase } from '../../composables/simulation/phrases'
 
 /** A clock this far off is worth a word. */
 const RATE_OFF_MIN = 0.1

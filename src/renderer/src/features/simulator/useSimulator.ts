@@ -2,10 +2,10 @@
 import { defineStore } from 'pinia'
 import { computed, onScopeDispose, ref, shallowRef } from 'vue'
 import type { FaultEvent, SimulationPlan } from '../../../../sim'
-import { FIRST_CHOICES, planOf, type Choices } from './choices'
-import { SimulatorLink } from './link'
-import type { Branch, FromSimulator, ShortestRun, SimulatorFrame, ToSimulator } from './messages'
-import { usePlayer } from './player'
+import { FIRST_CHOICES, planOf, type Choices } from '../../composables/simulation/choices'
+import { SimulatorLink } from '../../composables/simulation/link'
+import { ORIGIN_MS as originMs, type Branch, type FromSimulator, type ShortestRun, type SimulatorFrame, type ToSimulator } from '../../composables/simulation/messages'
+import { usePlayer } from '../../composables/simulation/player'
 
 /** Where the run came from: its choices alone, or more. */
 export interface Origin {
@@ -14,8 +14,6 @@ export interface Origin {
   readonly isShortened: boolean
 }
 const DRAWN: Origin = { isBeyond: false, isShortened: false }
-/** Midnight of a day, in the clock's time: a simulation begins at 00:00:00. */
-const originMs = new Date(2000, 0, 1).getTime()
 
 export const useSimulator = defineStore('simulator', () => {
   const choices = ref<Choices>(FIRST_CHOICES)

@@ -2,7 +2,7 @@ export default {
   product: 'Quorate',
   skip: 'Skip to the page', tooltips: 'Tooltips',
   rail: {
-    label: 'Clusters', overview: 'Overview', hosts: 'Hosts', add: 'Add a cluster', settings: 'Settings', palette: 'Commands',
+    label: 'Clusters', overview: 'Overview', hosts: 'Hosts', theory: 'Theory', add: 'Add a cluster', settings: 'Settings', palette: 'Commands',
     startLocal: 'Start a cluster', attach: 'Attach a cluster',
   },
   tabs: { label: 'Pages of this cluster', topology: 'Topology', groups: 'Groups', shards: 'Shards', transactions: 'Transactions', health: 'Health', consensus: 'Consensus', replication: 'Replication', conflicts: 'Conflicts', alerts: 'Incidents', events: 'Events', lab: 'Lab' },

@@ -5,7 +5,7 @@ export default {
   product: 'Quorate',
   skip: '跳到页面内容', tooltips: '工具提示',
   rail: {
-    label: '集群', overview: '总览', hosts: '主机', add: '添加集群', settings: '设置', palette: '命令',
+    label: '集群', overview: '总览', hosts: '主机', theory: '理论', add: '添加集群', settings: '设置', palette: '命令',
     startLocal: '启动集群', attach: '接入集群',
   },
   tabs: { label: '此集群的页面', topology: '拓扑', groups: '组', shards: '分片', transactions: '事务', health: '健康', consensus: '共识', replication: '复制', conflicts: '冲突', alerts: '事故', events: '事件', lab: '实验室' },

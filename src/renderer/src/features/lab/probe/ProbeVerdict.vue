@@ -7,7 +7,7 @@ import { verdictOf, type ProbeRun } from '../../../../../contract/probe'
 import { saveFile } from '../../../bridge/desktop'
 import { useFormat, useTime, useToasts } from '../../../composables'
 import { Button, Panel } from '../../../ui'
-import ProbeEvidence from './ProbeEvidence.vue'
+import HistoryDrawing from '../../../composables/history/HistoryDrawing.vue'
 import VerdictMark from './VerdictMark.vue'
 
 const props = defineProps<{ run: ProbeRun }>()
@@ -55,7 +55,7 @@ async function save(): Promise<void> {
     </template>
     <div class="inside">
       <template v-if="requests.length">
-        <ProbeEvidence class="drawing" :requests="requests" :step="step" />
+        <HistoryDrawing class="drawing" :requests="requests" :step="step" />
         <small class="legend">{{ t('probe.legend') }}</small>
       </template>
       <div class="said">

@@ -3,8 +3,8 @@ import { defineStore } from 'pinia'
 import { onScopeDispose, ref, shallowRef } from 'vue'
 import { PROTOCOL_NAMES } from '../../../../../core/protocols'
 import { comparisonPlan, type Comparison } from '../../../../../sim'
-import { SimulatorLink } from '../link'
-import type { MeasuredRun } from '../messages'
+import { SimulatorLink } from '../../../composables/simulation/link'
+import type { MeasuredRun } from '../../../composables/simulation/messages'
 import type { Need } from './figures'
 
 export const LOADS = [{ writers: 1, readers: 1, valueBytes: 256 }, { writers: 6, readers: 3, valueBytes: 256 }, { writers: 20, readers: 10, valueBytes: 256 }, { writers: 6, readers: 3, valueBytes: 1_024 }] as const

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { drawPlan } from '../../../../sim'
 import { PROTOCOL_NAMES } from '../../../../core/protocols'
-import { cutLinks, FAULT_GROUPS, faultOf, FIRST_CHOICES, nodeCounts, planOf, splitFault, type Choices } from './choices'
+import { FAULT_GROUPS, FIRST_CHOICES, nodeCounts, planOf, type Choices } from './choices'
+import { cutLinks, faultOf, splitFault } from './faults'
 import { clockOf } from './phrases'
 import { SimulatorSession } from './session'
 

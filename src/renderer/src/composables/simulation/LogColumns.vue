@@ -3,7 +3,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { LogRow } from '../../../../sim'
-import { numberOfText } from '../../composables/fence/fence'
+import { numberOfText } from '../fence/fence'
 import { epochColour } from '../../ui/epoch'
 import type { NodeLog } from './messages'
 

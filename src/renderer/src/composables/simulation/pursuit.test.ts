@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { faultOf, FIRST_CHOICES, planOf, type Choices } from './choices'
+import { FIRST_CHOICES, planOf, type Choices } from './choices'
+import { faultOf } from './faults'
 import type { FromSimulator, SimulatorFrame, ToSimulator } from './messages'
 import { Pursuit, PURSUIT_LIMITS } from './pursuit'
 import { SimulatorSession } from './session'

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import { Branches, FIRST_BRANCH } from './branches'
-import { faultOf, FIRST_CHOICES, planOf } from './choices'
+import { FIRST_CHOICES, planOf } from './choices'
+import { faultOf } from './faults'
 
 const begin = (): Branches => new Branches([{ name: FIRST_BRANCH, plan: planOf({ ...FIRST_CHOICES, profile: 'calm', groups: [] }), isShown: true }], 0)
 const crash = faultOf('crash', 'n2', [], 0, 2_000)

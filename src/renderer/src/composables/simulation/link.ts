@@ -20,6 +20,8 @@ function trustedWorkerUrl(): string {
   return policy.createScriptURL(workerUrl) as string
 }
 
+export const startWorker = (): Worker => new Worker(trustedWorkerUrl(), { type: 'module', name: 'simulator' })
+
 export class SimulatorLink {
   readonly #receive: (message: FromSimulator) => void
   #worker: Worker | null = null
@@ -38,7 +40,7 @@ export class SimulatorLink {
   /** A fresh worker; whatever the one before was doing is given up. */
   begin(): void {
     this.end()
-    const worker = new Worker(trustedWorkerUrl(), { type: 'module', name: 'simulator' })
+    const worker = startWorker()
     worker.onmessage = (event: MessageEvent<FromSimulator>) => { this.#heard(event.data) }
     worker.onerror = (event) => { this.#heard({ kind: 'failed', message: event.message }) }
     this.#worker = worker

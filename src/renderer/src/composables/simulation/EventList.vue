@@ -6,11 +6,11 @@ import type { SimulationPlan, TraceEvent } from '../../../../sim'
 import { Checkbox } from '../../ui'
 import { clockOf, EVENT_GROUPS, eventPhrase, groupOfEvent, inWords, type EventGroup } from './phrases'
 
-const props = defineProps<{ events: readonly TraceEvent[]; protocol: SimulationPlan['protocol'] }>()
+const props = defineProps<{ events: readonly TraceEvent[]; protocol: SimulationPlan['protocol']; showsClients?: boolean }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { t } = useI18n()
 const ROWS_MAX = 120
-const hidden = ref<readonly EventGroup[]>(['clients'])
+const hidden = ref<readonly EventGroup[]>(props.showsClients ? [] : ['clients'])
 const shown = computed(() => props.events.filter((event) => { const group = groupOfEvent(event); return group === null || !hidden.value.includes(group) }).slice(-ROWS_MAX).reverse())
 const textOf = (event: TraceEvent): string => inWords(eventPhrase(event, props.protocol), t)
 const show = (group: EventGroup, on: boolean): void => { hidden.value = on ? hidden.value.filter((one) => one !== group) : [...hidden.value, group] }

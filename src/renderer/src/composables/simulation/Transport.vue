@@ -5,11 +5,11 @@ import { useI18n } from 'vue-i18n'
 import { Pause, Play, SkipBack, SkipForward, StepForward } from 'lucide-vue-next'
 import { Button, IconButton, Segmented, Slider } from '../../ui'
 import { clockOf, faultPhrase, inWords, plannedPhrase } from './phrases'
-import type { SimulatorFrame } from './messages'
+import type { Track } from './messages'
 import { SPEEDS, type Speed } from './player'
 
 const speed = defineModel<Speed>('speed', { required: true })
-const props = defineProps<{ frame: SimulatorFrame; isPlaying: boolean }>()
+const props = withDefaults(defineProps<{ frame: Track; isPlaying: boolean; speeds?: readonly Speed[] }>(), { speeds: () => SPEEDS })
 const emit = defineEmits<{ play: []; pause: []; step: []; seek: [atMs: number] }>()
 const { t } = useI18n()
 
@@ -39,7 +39,7 @@ const bars = computed(() => {
     </Button>
     <IconButton :label="t('simulator.transport.step')" keys="N" @press="emit('step')"><StepForward :size="16" /></IconButton>
     <IconButton :label="t('simulator.transport.end')" keys="End" @press="emit('seek', frame.endMs)"><SkipForward :size="16" /></IconButton>
-    <Segmented v-model="speed" :label="t('simulator.transport.speed')" :options="SPEEDS.map((value) => ({ value, text: `${value}×` }))" />
+    <Segmented v-model="speed" :label="t('simulator.transport.speed')" :options="speeds.map((value) => ({ value, text: `${value}×` }))" />
     <div class="track">
       <div class="faults" aria-hidden="true">
         <i v-for="bar of bars" :key="bar.key" :class="{ on: bar.isOn }" :style="{ left: bar.left, width: bar.width }" :title="bar.text" />

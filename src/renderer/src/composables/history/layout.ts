@@ -1,10 +1,13 @@
 /** Lays out the smallest failing part: a lane for each client, requests in the order of their beginnings and ends. Distances tell order, not time. */
-import type { ProbeRequest } from '../../../../../contract/probe'
+import type { ProbeRequest } from '../../../../contract/probe'
+
+/** A client has a number or a name. */
+export type DrawnRequest = Omit<ProbeRequest, 'client' | 'f'> & { readonly client: number | string; readonly f: string }
 
 export const SIZES = { marginPx: 84, lanePx: 84, boxPx: 30, gapPx: 26, characterPx: 7.4, widthPxMin: 660 } as const
 
 export interface Box {
-  readonly request: ProbeRequest
+  readonly request: DrawnRequest
   readonly label: string
   readonly y: number
   left: number
@@ -12,7 +15,7 @@ export interface Box {
 }
 
 const middle = ({ left, right }: Box): number => (left + right) / 2
-const hasRead = (read: ProbeRequest, write: ProbeRequest): boolean => read.f === 'get' && write.f === 'put' && read.key === write.key && write.values.some((value) => read.values.includes(value))
+const hasRead = (read: DrawnRequest, write: DrawnRequest): boolean => read.f === 'get' && write.f === 'put' && read.key === write.key && write.values.some((value) => read.values.includes(value))
 
 /** From the end of a write to the beginning of a read of its value. Within a lane it arches over what lies between. */
 function arrow(write: Box, read: Box): string {
@@ -23,9 +26,9 @@ function arrow(write: Box, read: Box): string {
   return `M${x0},${y0} C${x0},${y0 + leaves * 34} ${x1},${y1 + enters * 34} ${x1},${y1}`
 }
 
-export function layOut(requests: readonly ProbeRequest[], labelOf: (request: ProbeRequest) => string) {
+export function layOut(requests: readonly DrawnRequest[], labelOf: (request: DrawnRequest) => string) {
   const clients = [...new Set(requests.map(({ client }) => client))]
-  const yOf = (client: number): number => (clients.indexOf(client) + 0.55) * SIZES.lanePx
+  const yOf = (client: DrawnRequest['client']): number => (clients.indexOf(client) + 0.55) * SIZES.lanePx
   const boxes = requests.map((request): Box => ({ request, label: labelOf(request), y: yOf(request.client), left: 0, right: 0 }))
   const events = boxes.flatMap((box) => [{ box, side: 'left', atMs: box.request.fromMs }, { box, side: 'right', atMs: box.request.untilMs }] as const)
   let x = 0

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { GitFork } from 'lucide-vue-next'
 import type { FaultEvent } from '../../../../sim'
 import { Button, Field, NumberInput, Select } from '../../ui'
-import { faultOf, NEEDS_NODE, TOOLS, type Tool } from './choices'
+import { faultOf, NEEDS_NODE, TOOLS, type Tool } from './faults'
 
 const props = defineProps<{ ids: readonly string[]; nowMs: number; disabled: boolean; selected: string | null }>()
 const emit = defineEmits<{ inject: [fault: FaultEvent] }>()

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { ProbeRequest } from '../../../../../contract/probe'
-import { layOut } from './evidence'
+import type { ProbeRequest } from '../../../../contract/probe'
+import { layOut } from './layout'
 
 const request = (client: number, f: 'get' | 'put', values: string[], fromMs: number, untilMs: number): ProbeRequest => ({ client, f, key: 'k', values, outcome: 'ok', by: [], fromMs, untilMs, isWrong: false })
 

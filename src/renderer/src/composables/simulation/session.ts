@@ -6,7 +6,7 @@
 import type { ClusterMoment, NodeObservation } from '../../../../core/observation'
 import { startTimeline, type TimelineBuilder } from '../../../../core/observe'
 import { explain, shrink, Simulation, type FaultEvent, type LinearizabilityVerdict, type SimulationPlan, type TraceEvent, type Violation } from '../../../../sim'
-import { allowing } from './choices'
+import { allowing } from './faults'
 import type { NodeLog, Outline, ShortestRun, SimulatorFrame } from './messages'
 import { QUIET_KINDS, Recording, type Sample } from './recording'
 
@@ -75,6 +75,11 @@ export class SimulatorSession {
 
   get simulation(): Simulation {
     return this.#simulation
+  }
+
+  /** All that were seen so far. */
+  get events(): readonly TraceEvent[] {
+    return this.#recording.between(0, this.#recording.length)
   }
 
   goTo(atMs: number): void {

@@ -3,6 +3,9 @@ import type { ClusterMoment } from '../../../../core/observation'
 import type { EpochTimeline } from '../../../../core/observe/types'
 import type { Explanation, FaultEvent, Figures, LinearizabilityVerdict, LogRow, NodeSummary, SimulationCounts, SimulationPlan, TraceEvent, Violation } from '../../../../sim'
 
+/** Midnight of a day, in the clock's time: a simulation begins at 00:00:00. */
+export const ORIGIN_MS = new Date(2000, 0, 1).getTime()
+
 export type ToSimulator =
   | { readonly kind: 'open'; readonly plan: SimulationPlan; readonly originMs: number }
   /** Takes up the branches of a worker that was ended. */
@@ -80,6 +83,9 @@ export interface SimulatorFrame {
   readonly faults: readonly FaultSeen[]
   readonly counts: SimulationCounts
 }
+
+/** What the controls of a film need to know. */
+export type Track = Pick<SimulatorFrame, 'nowMs' | 'endMs' | 'isDone' | 'isSettled' | 'seenToMs' | 'violation' | 'faults'> & { readonly plan: Pick<SimulationPlan, 'durationMs' | 'faults'> }
 
 export type Outline = Pick<SimulatorFrame, 'plan' | 'seenToMs' | 'violation' | 'timeline'>
 

@@ -1,15 +1,15 @@
 <script setup lang="ts">
-/** Some requests of a probe as a drawing. With `step`, those after that place are left out. */
+/** Some requests as a drawing. With `step`, those after that place are left out. */
 import { computed, useId } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ProbeRequest } from '../../../../../contract/probe'
-import { layOut, SIZES } from './evidence'
+import { layOut, SIZES, type DrawnRequest } from './layout'
 
-const props = defineProps<{ requests: readonly ProbeRequest[]; step: number | null }>()
+const props = defineProps<{ requests: readonly DrawnRequest[]; step: number | null }>()
 const { t } = useI18n()
 const tip = useId()
-const labelOf = ({ f, key, values, isWrong }: ProbeRequest): string => `${isWrong ? '✗ ' : ''}${f} ${key} ${f === 'put' ? '=' : '→'} ${values.join(', ') || t('probe.nothing')}`
-const noteOf = ({ by, outcome, fromMs }: ProbeRequest): string => `${outcome === 'ok' ? by.join(' ') : t(`probe.outcome.${outcome}`)} · ${t('probe.seconds', { n: (fromMs / 1_000).toFixed(3) })}`
+const nameOf = (client: DrawnRequest['client']): string => (typeof client === 'string' ? client : t('probe.client', { n: client }))
+const labelOf = ({ f, key, values, isWrong }: DrawnRequest): string => `${isWrong ? '✗ ' : ''}${f} ${key} ${f === 'put' ? '=' : '→'} ${values.join(', ') || t('probe.nothing')}`
+const noteOf = ({ by, outcome, fromMs }: DrawnRequest): string => [outcome === 'ok' ? by.join(' ') : t(`probe.outcome.${outcome}`), t('probe.seconds', { n: (fromMs / 1_000).toFixed(3) })].filter(Boolean).join(' · ')
 const drawn = computed(() => layOut(props.requests, labelOf))
 const last = computed(() => props.step ?? props.requests.length)
 </script>
@@ -19,7 +19,7 @@ const last = computed(() => props.step ?? props.requests.length)
     <svg :viewBox="`0 0 ${drawn.widthPx} ${drawn.heightPx}`" :style="{ minWidth: `${drawn.widthPx * 0.78}px`, maxWidth: `${drawn.widthPx * 1.2}px` }" aria-hidden="true">
       <marker :id="tip" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="6" markerHeight="6" orient="auto"><path d="M0,0 8,4 0,8" /></marker>
       <g v-for="{ client, y } of drawn.lanes" :key="client">
-        <text class="client" x="4" :y="y">{{ t('probe.client', { n: client }) }}</text>
+        <text class="client" x="4" :y="y">{{ nameOf(client) }}</text>
         <line :x1="SIZES.marginPx" :x2="drawn.widthPx" :y1="y" :y2="y" />
       </g>
       <g v-for="{ request, label, left, right, x, y } of drawn.boxes.slice(0, last + 1)" :key="left" class="box" :class="[request.f, { wrong: request.isWrong, open: request.outcome !== 'ok' }]">
@@ -30,7 +30,7 @@ const last = computed(() => props.step ?? props.requests.length)
       <path v-for="{ path } of drawn.arrows.filter((each) => each.step <= last)" :key="path" class="arrow" :d="path" :marker-end="`url(#${tip})`" />
     </svg>
     <ol class="visually-hidden">
-      <li v-for="(request, at) of requests" :key="at">{{ t('probe.client', { n: request.client }) }}: {{ labelOf(request) }} ({{ noteOf(request) }})</li>
+      <li v-for="(request, at) of requests" :key="at">{{ nameOf(request.client) }}: {{ labelOf(request) }} ({{ noteOf(request) }})</li>
     </ol>
   </div>
 </template>

@@ -2,8 +2,8 @@
 /** Who led when in each branch, one above the other on one time axis. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import EpochTimelineView from '../../composables/consensus/EpochTimelineView.vue'
-import { electionsIn, lanesOf } from '../../composables/consensus/lanes'
+import EpochTimelineView from '../consensus/EpochTimelineView.vue'
+import { electionsIn, lanesOf } from '../consensus/lanes'
 import { Badge, Button } from '../../ui'
 import type { Branch } from './messages'
 import { clockOf, faultPhrase, inWords } from './phrases'

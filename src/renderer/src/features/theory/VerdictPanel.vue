@@ -1,0 +1,51 @@
+<script setup lang="ts">
+/** The verdict in one sentence, and its smallest reason. It is grey while a newer one is made. */
+import { computed } from 'vue'
+import type { Verdict } from '../../../../theory'
+import HistoryDrawing from '../../composables/history/HistoryDrawing.vue'
+import { clockOf } from '../../composables/simulation/phrases'
+import { Spinner } from '../../ui'
+import { drawnRequests } from './model'
+import OutcomeMark from './OutcomeMark.vue'
+import { useWords } from './words'
+
+const props = defineProps<{ verdict: Verdict | null; progress: Pick<Verdict, 'runs' | 'runsMax'> | null; canSeek: boolean }>()
+const emit = defineEmits<{ seek: [atMs: number] }>()
+const { say } = useWords()
+const reason = computed(() => props.verdict?.reason)
+const requests = computed(() => (reason.value?.kind === 'history' ? drawnRequests(reason.value.operations, reason.value.marked) : []))
+</script>
+
+<template>
+  <section class="verdict" :class="progress ? 'old' : verdict?.outcome" :aria-label="say('verdict')" :aria-busy="progress !== null" tabindex="0">
+    <p class="sentence" role="status">
+      <span class="mark"><Spinner v-if="progress || !verdict" /><OutcomeMark v-else :outcome="verdict.outcome" :size-px="18" /></span>
+      <span>{{ verdict ? say(verdict.sentence) : say('working') }} <small v-if="progress && progress.runs > 0">{{ say('runOf', { n: progress.runs, all: progress.runsMax }) }}</small></span>
+    </p>
+    <slot />
+    <HistoryDrawing v-if="requests.length > 0" class="reason" :requests="requests" :step="null" />
+    <ol v-else-if="reason?.kind === 'trace'" class="reason" :aria-label="say('reason')">
+      <li v-for="({ atMs, text }, at) of reason.steps" :key="at">
+        <button v-if="atMs !== null && canSeek" type="button" class="when tabular" :title="say('goThere')" @click="emit('seek', atMs)">{{ clockOf(atMs) }}</button>
+        <span v-else class="when tabular">{{ atMs === null ? `${at + 1}.` : clockOf(atMs) }}</span>
+        {{ say(text) }}
+      </li>
+    </ol>
+  </section>
+</template>
+
+<style scoped>
+.verdict { --tone: var(--line-control); display: flex; flex-direction: column; gap: var(--space-1); min-width: 0; padding: var(--space-3) var(--space-4); border: 1px solid var(--tone); border-left-width: 4px; border-radius: var(--radius-l); background: var(--surface-2); overflow-y: auto; }
+.holds { --tone: var(--state-ok); }
+.breaks { --tone: var(--state-risk); }
+.old { color: var(--text-3); }
+.old .reason { filter: grayscale(1); opacity: 0.6; }
+.sentence { display: flex; gap: var(--space-2); font-size: var(--text-l); font-weight: var(--weight-medium); }
+.mark { display: flex; flex: none; align-items: center; width: 18px; height: 1.45em; color: var(--tone); }
+.reason { flex: none; }
+.reason :deep(svg) { max-height: max(140px, 18vh); margin-left: 0; }
+ol { margin-left: 26px; color: var(--text-2); }
+li { display: flex; align-items: baseline; gap: var(--space-3); }
+.when { flex: none; min-height: 24px; padding: 0; border: 0; background: none; color: var(--text-3); font-size: var(--text-s); }
+button.when { color: var(--accent); cursor: pointer; }
+</style>

@@ -1,0 +1,16 @@
+/** The scenarios in the command palette. They load when it first opens. */
+import { shallowRef, watch, type Ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import type { Scenario } from '../../../../theory'
+import { useCommands } from '../../composables'
+
+export function useScenarioCommands(isPaletteOpen: Ref<boolean>): void {
+  const { t, locale } = useI18n()
+  const router = useRouter()
+  const scenarios = shallowRef<readonly Scenario[]>([])
+  watch(isPaletteOpen, async () => { scenarios.value = (await import('../../../../theory/catalogue')).SCENARIOS }, { once: true })
+  useCommands(() => scenarios.value.map(({ id, title }) => ({
+    id: `theory.${id}`, text: locale.value === 'en' ? title.en : title.zh, group: t('shell.rail.theory'), words: id, run: () => void router.push(`/theory/${id}`),
+  })))
+}

@@ -1,0 +1,11 @@
+<script setup lang="ts">
+/** The logs of all members, side by side. */
+import LogColumns from '../../../composables/simulation/LogColumns.vue'
+import type { PictureProps } from './props'
+
+defineProps<PictureProps>()
+</script>
+
+<template>
+  <div v-if="film"><LogColumns :logs="film.frame.logs" /></div>
+</template>

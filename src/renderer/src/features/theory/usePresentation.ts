@@ -1,0 +1,40 @@
+/** Presents a chapter: of each scenario its paragraphs, the guess, and both halves. */
+import { computed, onScopeDispose, shallowRef } from 'vue'
+import type { Scenario } from '../../../../theory'
+import { SCENARIOS } from '../../../../theory/catalogue'
+
+export type Slide = { readonly scenario: Scenario } & ({ readonly kind: 'text'; readonly paragraph: number } | { readonly kind: 'guess' | 'holds' | 'breaks' })
+
+/** The guess comes after the first paragraph: the later ones give the answer. */
+const slidesOf = (scenario: Scenario): Slide[] => [
+  ...scenario.explanation.map((_, paragraph): Slide => ({ scenario, kind: 'text', paragraph })).toSpliced(1, 0, { scenario, kind: 'guess' }),
+  { scenario, kind: 'holds' }, { scenario, kind: 'breaks' },
+]
+
+export function usePresentation(show: (scenario: Scenario) => void) {
+  const slides = shallowRef<readonly Slide[]>([])
+  const place = shallowRef(0)
+  const slide = computed(() => slides.value[place.value] ?? null)
+
+  function go(to: number): void {
+    const before = slide.value?.scenario
+    place.value = Math.max(0, Math.min(slides.value.length - 1, to))
+    if (slide.value && slide.value.scenario !== before) show(slide.value.scenario)
+  }
+  function begin(first: Scenario): void {
+    slides.value = SCENARIOS.filter(({ chapter }) => chapter === first.chapter).flatMap(slidesOf)
+    place.value = slides.value.findIndex(({ scenario }) => scenario === first)
+    show(first)
+    // If the full screen is refused, the presentation fills the window.
+    document.documentElement.requestFullscreen().catch(() => undefined)
+  }
+  function end(): void {
+    slides.value = []
+    if (document.fullscreenElement) void document.exitFullscreen()
+  }
+  // A browser keeps Escape for itself in full screen.
+  const onChange = (): void => { if (!document.fullscreenElement) end() }
+  document.addEventListener('fullscreenchange', onChange)
+  onScopeDispose(() => { document.removeEventListener('fullscreenchange', onChange); end() })
+  return { slide, place, count: computed(() => slides.value.length), begin, end, move: (by: number): void => go(place.value + by) }
+}

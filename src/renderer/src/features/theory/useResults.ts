@@ -1,0 +1,53 @@
+/** What each scenario came to, and the cards that wait to run. A store, so that the verdicts are still there when one comes back. */
+import { defineStore } from 'pinia'
+import { shallowReactive, shallowRef } from 'vue'
+import type { Half, Scenario, Verdict } from '../../../../theory'
+import { messageOf, WorkerLine } from './worker-line'
+
+export type Result = Partial<Record<Half, Pick<Verdict, 'outcome' | 'asExpected' | 'sentence'>>> & { readonly tookMs?: number; readonly failure?: string }
+
+export const isAmiss = (result?: Result): boolean => result?.failure !== undefined || result?.holds?.asExpected === false || result?.breaks?.asExpected === false
+export const stands = (result?: Result): boolean => result?.holds?.asExpected === true && result.breaks?.asExpected === true
+
+export const useResults = defineStore('theory', () => {
+  const line = new WorkerLine()
+  const results = shallowReactive(new Map<string, Result>())
+  /** The first one runs. No scenario is in it twice. */
+  const queue = shallowRef<readonly Scenario[]>([])
+  const progress = shallowRef<Pick<Verdict, 'runs' | 'runsMax'> | null>(null)
+  /** The scenarios whose verdict the reader has seen. */
+  const seen = shallowReactive(new Set<string>())
+
+  function note(id: string, half: Half, { outcome, asExpected, sentence }: Verdict): void {
+    results.set(id, { ...results.get(id), [half]: { outcome, asExpected, sentence } })
+  }
+  async function runBothHalves(scenario: Scenario): Promise<void> {
+    const beganMs = performance.now()
+    results.delete(scenario.id)
+    for (const half of ['holds', 'breaks'] as const) {
+      for await (const verdict of line.inquire(scenario, { half })) {
+        progress.value = verdict.isDone ? null : verdict
+        if (verdict.isDone) note(scenario.id, half, verdict)
+      }
+    }
+    results.set(scenario.id, { ...results.get(scenario.id), tookMs: performance.now() - beganMs })
+  }
+  async function work(): Promise<void> {
+    for (let next; (next = queue.value[0]); queue.value = queue.value.slice(1)) {
+      const { id } = next
+      await runBothHalves(next).catch((error: unknown) => results.set(id, { failure: messageOf(error) }))
+    }
+    line.end()
+  }
+  function run(scenarios: readonly Scenario[]): void {
+    const isIdle = queue.value.length === 0
+    queue.value = [...new Set([...queue.value, ...scenarios])]
+    if (isIdle) void work()
+  }
+  function stop(): void {
+    line.end()
+    queue.value = []
+    progress.value = null
+  }
+  return { results, queue, progress, seen, note, run, stop }
+})

@@ -1,0 +1,32 @@
+/** A picture of both halves of every scenario, to be looked at: `npm run e2e -- theory-pictures`. `SCENARIOS=cap,raft` takes only those. */
+import type { Page } from '@playwright/test'
+import { SCENARIOS } from '../../src/theory'
+import { expect, screenshotPath, test } from './support'
+import { chooseLanguage } from './support/story'
+
+const wanted = process.env['SCENARIOS']?.split(',')
+const picture = (page: Page, name: string) => page.screenshot({ path: screenshotPath(`theory-${name}`), animations: 'disabled' })
+const judged = (page: Page) => expect(page.getByRole('region', { name: /^(Verdict|结论)$/ })).toHaveAttribute('aria-busy', 'false', { timeout: 120_000 })
+
+for (const [half, language, colorScheme, width, height] of [['holds', 'zh-CN', 'dark', 1024, 768], ['breaks', 'en', 'light', 1440, 900]] as const) {
+  test(`every scenario as it ${half}, ${language}, ${colorScheme}, ${width} px`, { tag: '@pictures' }, async ({ quorate: { page, complaints } }) => {
+    test.setTimeout(1_200_000)
+    await chooseLanguage(page, language)
+    await page.emulateMedia({ colorScheme })
+    await page.setViewportSize({ width, height })
+    for (const { id, number } of SCENARIOS.filter((each) => wanted?.includes(each.id) ?? true)) {
+      await page.evaluate((hash) => { location.hash = hash }, `#/theory/${id}?half=${half}`)
+      await expect(page.getByRole('heading', { level: 1 })).toHaveText(new RegExp(`^${number}\\. `))
+      await judged(page)
+      await picture(page, `${half}-${String(number).padStart(2, '0')}-${id}`)
+    }
+    await page.keyboard.press('f')
+    await page.keyboard.press('ArrowRight')
+    await picture(page, `presenting-${language}`)
+    await page.keyboard.press('Escape')
+    await page.evaluate(() => { location.hash = '#/theory' })
+    await page.getByRole('searchbox').waitFor()
+    await picture(page, `cards-${language}`)
+    expect(complaints).toEqual([])
+  })
+}
