@@ -126,6 +126,7 @@ export type ProbeStart = Readonly<v.InferOutput<typeof startProbe>>
 /** What a node does to its own outgoing messages, per peer. Peers not named are left alone. */
 const linkRule = v.object({
   to: name, cut: v.boolean(), latencyMs: between(0, 600_000), jitterMs: between(0, 600_000), loss: between(0, 1), bytesPerSecondMax: v.nullable(between(1, 1e12)),
+  duplication: v.exactOptional(between(0, 1)),
 })
 export type LinkRule = Readonly<v.InferOutput<typeof linkRule>>
 

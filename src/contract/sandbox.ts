@@ -72,6 +72,8 @@ export const linkFaultSchema = v.object({
   jitterMs: v.pipe(v.number(), v.minValue(0), v.maxValue(60_000)),
   /** Share of messages that are lost. */
   loss: probability,
+  /** Share of messages that arrive twice. Left out: none. */
+  duplication: v.exactOptional(probability),
   /** null: no limit. */
   bytesPerSecondMax: v.nullable(v.pipe(v.number(), v.minValue(1_000))),
 })

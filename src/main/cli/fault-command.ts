@@ -30,21 +30,22 @@ interface SlowOptions extends SandboxOptions {
   readonly latency?: string
   readonly jitter?: string
   readonly loss?: string
+  readonly duplication?: string
   readonly bandwidth?: string
   readonly oneWay?: boolean
 }
 
 /** What `slow` does to a link, from its options as they were written. */
 export function slowLink(from: string, to: string, options: Omit<SlowOptions, 'data' | 'cluster'>): Result<LinkFault, 'usage'> {
-  const { latency, jitter, loss, bandwidth, oneWay } = options
+  const { latency, jitter, loss, duplication, bandwidth, oneWay } = options
   const fault = { ...UNHARMED, from, to, bothWays: oneWay !== true }
   const parts = [
     ['latencyMs', latency, parseMilliseconds], ['jitterMs', jitter, parseMilliseconds], ['loss', loss, parseShare],
-    ['bytesPerSecondMax', bandwidth, parseBandwidth],
+    ['duplication', duplication, parseShare], ['bytesPerSecondMax', bandwidth, parseBandwidth],
   ] as const
   if (parts.every(([, text]) => text === undefined)) {
     return { ok: false, error: { code: 'usage', message: 'Nothing is said of how to slow the link.',
-      hint: 'Give --latency, --jitter, --loss or --bandwidth.' } }
+      hint: 'Give --latency, --jitter, --loss, --duplication or --bandwidth.' } }
   }
   const change: Partial<Record<(typeof parts)[number][0], number>> = {}
   for (const [name, text, parse] of parts) {
@@ -77,9 +78,9 @@ export function faultCommand(fallback: string, finish: Finish): Command {
       const groups = parseGroups(text)
       finish(groups.ok ? await addFault(options.data, options.cluster, { kind: 'partition', groups: groups.value }) : failed(groups.error))
     })
-  sub('slow', 'slow a link down, or lose messages on it').argument('<a>').argument('<b>')
+  sub('slow', 'slow a link down, or lose or double messages on it').argument('<a>').argument('<b>')
     .option('--latency <time>', 'added to each message, for example 150ms').option('--jitter <time>', 'at most so much more or less')
-    .option('--loss <share>', 'share of messages lost, for example 10%')
+    .option('--loss <share>', 'share of messages lost, for example 10%').option('--duplication <share>', 'share of messages that arrive twice')
     .option('--bandwidth <bytes>', 'bytes a second at most, for example 64k').option('--one-way', 'only from a to b')
     .action(async (from: string, to: string, options: SlowOptions) => {
       const link = slowLink(from, to, options)

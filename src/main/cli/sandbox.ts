@@ -95,6 +95,7 @@ function describeLink(fault: LinkFault): string {
     fault.cut ? 'cut' : '', fault.latencyMs > 0 ? `latency ${String(fault.latencyMs)} ms` : '',
     fault.jitterMs > 0 ? `jitter ${String(fault.jitterMs)} ms` : '',
     fault.loss > 0 ? `loss ${String(fault.loss * 100)} %` : '',
+    (fault.duplication ?? 0) > 0 ? `duplication ${String((fault.duplication ?? 0) * 100)} %` : '',
     fault.bytesPerSecondMax === null ? '' : `at most ${String(fault.bytesPerSecondMax)} B/s`,
   ].filter((effect) => effect !== '')
   return `${fault.from} ${fault.bothWays ? '<->' : '->'} ${fault.to} ${effects.join(', ')}`

@@ -3,6 +3,7 @@ import type { FromAgent } from '../../contract/agent'
 import { EPOCH_END } from '../../core/machine'
 import { unknown, type Alarm, type LinkObservation, type NodeObservation } from '../../core/observation'
 import type { Driver, PeerTraffic, Rest } from '../driver'
+import type { LinkStatistics } from '../ports'
 import type { TcpTransport } from '../tcp'
 import type { NodeGroups } from './groups'
 import { AGENT_PROCESS_LIMITS } from './limits'
@@ -128,6 +129,7 @@ export class Observer {
       bytesSent: total(statistics.flatMap(({ peers }) => Object.values(peers)), ({ bytesSent }) => bytesSent),
       ...(tentative.confirmed + tentative.undone > 0 ? { tentativeConfirmed: tentative.confirmed, tentativeUndone: tentative.undone } : {}),
       ...refusedFrames(groups.all.flatMap((each) => Object.values(each.driver.statistics().peers))),
+      ...countedFrames(this.observed.transport.statistics()),
       proposalsWaiting: total(statistics, ({ proposals }) => proposals.waiting),
       readsWaiting: total(statistics, ({ reads }) => reads.waiting),
       clients: clients(),
@@ -143,6 +145,10 @@ export class Observer {
     }
   }
 }
+
+/** How many frames came from each peer; how many are missing or came twice only if there are any. */
+const countedFrames = (links: readonly LinkStatistics[]): Record<string, number> => Object.fromEntries(links.flatMap(({ peerId, frames }) =>
+  Object.entries({ Received: frames?.received ?? 0, Missing: frames?.missing ?? 0, Doubled: frames?.doubled ?? 0 }).flatMap(([name, count]) => (count > 0 ? [[`frames${name}.${peerId}`, count]] : []))))
 
 /** Frames of other members that this one has dropped since its start, by reason; nothing where there were none. */
 function refusedFrames(peers: readonly PeerTraffic[]): Record<string, number> {

@@ -1,3 +1,10 @@
+/** What came from one peer since this process started. The peer sent `received + missing - doubled` frames. */
+export interface FrameCounts {
+  readonly received: number
+  readonly missing: number
+  readonly doubled: number
+}
+
 /** Unreliable, unordered-across-peers delivery of frames between the nodes of one cluster. */
 export interface LinkStatistics {
   readonly peerId: string
@@ -8,6 +15,8 @@ export interface LinkStatistics {
   readonly bytesPerSecond: number
   /** Since something was last received from the peer; null if nothing ever was. */
   readonly silentForMs: number | null
+  /** Left out if the peer does not number its frames. */
+  readonly frames?: FrameCounts
 }
 
 /** Whether a client can be given an answer now: it reads what it asked for, has to read first, or is gone. */

@@ -29,6 +29,14 @@ export function refusalOf(hello: Hello, host: InboundHost): Refusal | null {
 
 export const admit = (hello: Hello, socket: Socket, host: InboundHost): Admitted => (hello.kind === 'peer' ? admitPeer(hello.from, socket, host) : admitClient(socket, host))
 
+/** Null unless the frame is a probe that carries its sequence number. */
+function sequenceOf(frame: Uint8Array): number | null {
+  if (frame[0] !== HEAD_PING) return null
+  const reader = new ByteReader(frame, 1)
+  const [sentUs, sequence] = [reader.varint(), reader.varint()]
+  return sentUs !== CARRYING_PROBE && reader.finished ? sequence : null
+}
+
 function admitPeer(peerId: string, socket: Socket, host: InboundHost): Admitted {
   const outbox = new Outbox(socket, TCP_LIMITS.peerQueueBytesMax, host.markDirty)
   host.peers.get(peerId)?.destroy()
@@ -40,7 +48,9 @@ function admitPeer(peerId: string, socket: Socket, host: InboundHost): Admitted 
     else host.onFrame(peerId, reader.raw(reader.left), group, isOptional)
   }
   const pieces = new Pieces((group, frame) => { host.onFrame(peerId, frame, group, false) })
+  const count = host.linkTo(peerId)?.tally.connection()
   const onFrame = (frame: Uint8Array): void => {
+    count?.(sequenceOf(frame))
     const link = host.linkTo(peerId)
     link?.heardFrom()
     if (frame[0] === HEAD_DATA) host.onFrame(peerId, frame.subarray(1), 0, false)

@@ -8,6 +8,7 @@ import { TCP_LIMITS } from './limits'
 import { Outbox } from './outbox'
 import { RateMeter } from './rate'
 import { Shaper } from './shaper'
+import { Tally } from './tally'
 import type { OutgoingRule, TcpMember, TcpOptions } from './types'
 
 /** The byte before each frame between nodes. */
@@ -35,6 +36,7 @@ export class Link {
   readonly shaper: Shaper
   readonly lanes: Lanes
   readonly peer: TcpMember
+  readonly tally = new Tally()
   private readonly host: LinkHost
   private readonly sent: RateMeter
   private state: State = 'down'
@@ -43,6 +45,8 @@ export class Link {
   private redialMs: number = TCP_LIMITS.redialMsMin
   private redialTimer: NodeJS.Timeout | null = null
   private dialledMs = 0
+  /** How many frames were sent on this connection, those that a rule lost included. */
+  private sequence = 0
   private rttMs: number | null = null
   /** When the first probe since the last answer was sent; infinite if none was. */
   private askedMs = Infinity
@@ -70,6 +74,7 @@ export class Link {
   send(head: number, frame: Uint8Array): void {
     const { outbox } = this
     if (outbox === null) return
+    this.sequence += 1
     this.shaper.pass(frame.length, () => {
       if (this.outbox === outbox && outbox.add(head, frame)) this.sent.add(frame.length + FRAME_PREFIX_BYTES + 1)
     })
@@ -114,7 +119,7 @@ export class Link {
     this.connection = connection
   }
 
-  /** One probe; also gives up a connection on which nothing is answered any more. */
+  /** One probe, with its time and its sequence number; also gives up a connection on which nothing is answered any more. */
   probe(): void {
     if (this.outbox === null) return
     const now = this.host.nowMs()
@@ -123,7 +128,7 @@ export class Link {
       this.connection?.end('nothing was answered any more')
       return
     }
-    this.send(HEAD_PING, new ByteWriter().varint(Math.round(now * 1000)).bytes)
+    this.send(HEAD_PING, new ByteWriter().varint(Math.max(CARRYING_PROBE + 1, Math.round(now * 1000))).varint(this.sequence + 1).bytes)
   }
 
   statistics(): LinkStatistics {
@@ -135,6 +140,7 @@ export class Link {
       rttMs: connected ? this.rttMs : null,
       bytesPerSecond: this.sent.perSecond(),
       silentForMs: this.lastHeardMs === null ? null : now - this.lastHeardMs,
+      ...(this.tally.counts && { frames: this.tally.counts }),
     }
   }
 
@@ -154,6 +160,7 @@ export class Link {
     this.rttMs = null
     this.askedMs = Infinity
     this.outbox = outbox
+    this.sequence = 0
     this.probe()
   }
 
@@ -161,9 +168,11 @@ export class Link {
     if (frame[0] !== HEAD_PONG) return
     const reader = new ByteReader(frame, 1)
     const sentUs = reader.varint()
+    // The sequence number comes back too.
+    reader.varint()
     const now = this.host.nowMs()
     const measuredMs = now - sentUs / 1000
-    if (!reader.finished || measuredMs < -1 || measuredMs > TCP_LIMITS.deadAfterMs * 2) return
+    if (sentUs === CARRYING_PROBE || !reader.finished || measuredMs < -1 || measuredMs > TCP_LIMITS.deadAfterMs * 2) return
     const rttMs = Math.max(0, measuredMs)
     this.rttMs = this.rttMs === null ? rttMs : this.rttMs + RTT_GAIN * (rttMs - this.rttMs)
     this.askedMs = Infinity

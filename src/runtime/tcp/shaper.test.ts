@@ -71,3 +71,13 @@ test('no more bytes wait than the limit', () => {
   shape.setRule({ ...RULE, latencyMs: 50 })
   expect(Array.from({ length: 12 }, () => pass('a')).filter(Boolean)).toHaveLength(10)
 })
+
+test('a doubled frame leaves twice, before the next one', () => {
+  const draws = [0.1, 0.9]
+  const { shape, pass, left } = shaper(() => draws.shift() ?? 1)
+  shape.setRule({ ...RULE, latencyMs: 10, duplication: 0.5 })
+  pass('a')
+  pass('b')
+  vi.advanceTimersByTime(10)
+  expect(left).toEqual(['a@10', 'a@10', 'b@10'])
+})

@@ -43,7 +43,7 @@ export class Shaper {
     return this.freeAtMs === 0 ? 0 : Math.max(0, this.freeAtMs - this.options.nowMs())
   }
 
-  /** Calls `release` now, later, or never. False where the frame is lost. */
+  /** Calls `release` now, later, twice or never. False where the frame is lost. */
   pass(bytes: number, release: () => void): boolean {
     const { rule } = this
     if (rule === null && this.held.length === 0) {
@@ -61,8 +61,11 @@ export class Shaper {
       }
       dueMs += rule.latencyMs + (rule.jitterMs > 0 ? this.options.random() * rule.jitterMs : 0)
     }
-    this.held.push({ dueMs: Math.max(dueMs, this.held.at(-1)?.dueMs ?? 0), bytes, release })
-    this.heldBytes += bytes
+    const held = { dueMs: Math.max(dueMs, this.held.at(-1)?.dueMs ?? 0), bytes, release }
+    const duplication = rule?.duplication ?? 0
+    const copies = duplication > 0 && this.options.random() < duplication ? [held, held] : [held]
+    this.held.push(...copies)
+    this.heldBytes += bytes * copies.length
     this.arm()
     return true
   }

@@ -15,6 +15,8 @@ export interface OutgoingRule {
   readonly jitterMs: number
   /** Share of frames that are lost. */
   readonly loss: number
+  /** Share of frames that arrive twice. Left out: none. */
+  readonly duplication?: number
   readonly bytesPerSecondMax: number | null
 }
 

@@ -18,6 +18,7 @@ function smaller(a: number | null, b: number | null): number | null {
 function add(rule: LinkRule, fault: Fault, from: string): LinkRule {
   if (fault.kind === 'partition') return crosses(fault, from, rule.to) ? { ...rule, cut: true } : rule
   if (!concerns(fault, from, rule.to)) return rule
+  const duplication = Math.max(rule.duplication ?? 0, fault.duplication ?? 0)
   return {
     to: rule.to,
     cut: rule.cut || fault.cut,
@@ -26,14 +27,15 @@ function add(rule: LinkRule, fault: Fault, from: string): LinkRule {
     // Each fault loses its share of what the others let through.
     loss: 1 - (1 - rule.loss) * (1 - fault.loss),
     bytesPerSecondMax: smaller(rule.bytesPerSecondMax, fault.bytesPerSecondMax),
+    ...(duplication > 0 && { duplication }),
   }
 }
 
 function changesAnything(rule: LinkRule): boolean {
-  return rule.cut || rule.latencyMs > 0 || rule.jitterMs > 0 || rule.loss > 0 || rule.bytesPerSecondMax !== null
+  return rule.cut || rule.latencyMs > 0 || rule.jitterMs > 0 || rule.loss > 0 || rule.duplication !== undefined || rule.bytesPerSecondMax !== null
 }
 
-/** The rules of one node. A cut wins, latencies and jitters add, losses combine, the smallest bandwidth holds. */
+/** The rules of one node. A cut wins, latencies and jitters add, losses combine, the largest duplication and the smallest bandwidth hold. */
 export function rulesFor(nodeId: string, nodeIds: readonly string[], faults: readonly Fault[]): readonly LinkRule[] {
   const rules: LinkRule[] = []
   for (const to of nodeIds) {

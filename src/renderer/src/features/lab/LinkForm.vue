@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** A fault of one link: cut, or slow, jittery, lossy and narrow. */
+/** A fault of one link: cut, or slow, jittery, lossy, doubling and narrow. */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Button, Checkbox, Select, Slider } from '../../ui'
@@ -30,6 +30,7 @@ const sliders = computed(() => [
   { key: 'latency', max: LATENCIES_MS.length - 1, step: stepOf(LATENCIES_MS, draft.value.latencyMs), text: `${draft.value.latencyMs} ms`, set: (step: number) => set({ latencyMs: LATENCIES_MS[step] ?? 0 }) },
   { key: 'jitter', max: LATENCIES_MS.length - 1, step: stepOf(LATENCIES_MS, draft.value.jitterMs), text: `± ${draft.value.jitterMs} ms`, set: (step: number) => set({ jitterMs: LATENCIES_MS[step] ?? 0 }) },
   { key: 'loss', max: LOSSES.length - 1, step: stepOf(LOSSES, draft.value.lossPercent), text: `${draft.value.lossPercent} %`, set: (step: number) => set({ lossPercent: LOSSES[step] ?? 0 }) },
+  { key: 'duplication', max: LOSSES.length - 1, step: stepOf(LOSSES, draft.value.duplicationPercent), text: `${draft.value.duplicationPercent} %`, set: (step: number) => set({ duplicationPercent: LOSSES[step] ?? 0 }) },
   {
     key: 'bandwidth', max: KILOBYTES.length - 1, step: stepOf(KILOBYTES, draft.value.kilobytesPerSecond),
     text: draft.value.kilobytesPerSecond === null ? t('lab.link.unlimited') : `${draft.value.kilobytesPerSecond} kB/s`, set: (step: number) => set({ kilobytesPerSecond: KILOBYTES[step] ?? null }),

@@ -11,23 +11,25 @@ export interface LinkDraft {
   readonly jitterMs: number
   /** Percent. */
   readonly lossPercent: number
+  readonly duplicationPercent: number
   /** Kilobytes a second; null: no limit. */
   readonly kilobytesPerSecond: number | null
 }
 
-export const NO_FAULT: Omit<LinkDraft, 'from' | 'to'> = { bothWays: true, cut: false, latencyMs: 0, jitterMs: 0, lossPercent: 0, kilobytesPerSecond: null }
+export const NO_FAULT: Omit<LinkDraft, 'from' | 'to'> = { bothWays: true, cut: false, latencyMs: 0, jitterMs: 0, lossPercent: 0, duplicationPercent: 0, kilobytesPerSecond: null }
 
 export function linkFaultOf(draft: LinkDraft): LinkFault {
   return {
     kind: 'link', from: draft.from, to: draft.to, bothWays: draft.bothWays, cut: draft.cut, latencyMs: draft.cut ? 0 : draft.latencyMs,
     jitterMs: draft.cut ? 0 : draft.jitterMs, loss: draft.cut ? 0 : draft.lossPercent / 100,
     bytesPerSecondMax: draft.cut || draft.kilobytesPerSecond === null ? null : Math.max(1_000, Math.round(draft.kilobytesPerSecond * 1_000)),
+    ...(!draft.cut && draft.duplicationPercent > 0 && { duplication: draft.duplicationPercent / 100 }),
   }
 }
 
 /** A fault that would change nothing is not worth asking for. */
 export function doesSomething(draft: LinkDraft): boolean {
-  return draft.from !== draft.to && (draft.cut || draft.latencyMs > 0 || draft.jitterMs > 0 || draft.lossPercent > 0 || draft.kilobytesPerSecond !== null)
+  return draft.from !== draft.to && (draft.cut || draft.latencyMs > 0 || draft.jitterMs > 0 || draft.lossPercent > 0 || draft.duplicationPercent > 0 || draft.kilobytesPerSecond !== null)
 }
 
 export const GROUPS_MAX = 7
@@ -80,6 +82,7 @@ export function faultTexts({ fault }: FaultInForce): readonly FaultText[] {
   if (fault.cut) return [...texts, { key: 'cut', parameters: {} }]
   if (fault.latencyMs > 0 || fault.jitterMs > 0) texts.push({ key: fault.jitterMs > 0 ? 'latencyJitter' : 'latency', parameters: { ms: fault.latencyMs, jitter: fault.jitterMs } })
   if (fault.loss > 0) texts.push({ key: 'loss', parameters: { percent: Math.round(fault.loss * 1000) / 10 } })
+  if (fault.duplication) texts.push({ key: 'duplication', parameters: { percent: Math.round(fault.duplication * 1000) / 10 } })
   if (fault.bytesPerSecondMax !== null) texts.push({ key: 'bandwidth', parameters: { kilobytes: Math.round(fault.bytesPerSecondMax / 1000) } })
   return texts
 }

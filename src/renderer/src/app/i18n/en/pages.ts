@@ -129,10 +129,10 @@ export default {
     faults: {
       healAll: 'Heal all', undo: 'Undo', undoOf: 'Undo: {what}', partition: 'Partition: {groups}', paused: '{node} is paused', killed: '{node} was killed', stopped: '{node} was stopped',
       lying: { equivocate: '{node} equivocates', forge: '{node} forges', silent: '{node} stays silent' },
-      linkOne: '{from} to {to}', linkBoth: '{from} and {to}', cut: 'cut', latency: '{ms} ms slower', latencyJitter: '{ms} ± {jitter} ms slower', loss: '{percent} % lost', bandwidth: 'at most {kilobytes} kB/s',
+      linkOne: '{from} to {to}', linkBoth: '{from} and {to}', cut: 'cut', latency: '{ms} ms slower', latencyJitter: '{ms} ± {jitter} ms slower', loss: '{percent} % lost', duplication: '{percent} % doubled', bandwidth: 'at most {kilobytes} kB/s',
     },
     link: {
-      heading: 'Fault on a link', from: 'From', to: 'To', bothWays: 'Both directions', latency: 'Latency', jitter: 'Jitter', loss: 'Loss', bandwidth: 'Bandwidth', unlimited: 'no limit', apply: 'Apply', cut: 'Cut', same: 'Choose two different members.',
+      heading: 'Fault on a link', from: 'From', to: 'To', bothWays: 'Both directions', latency: 'Latency', jitter: 'Jitter', loss: 'Loss', duplication: 'Doubles', bandwidth: 'Bandwidth', unlimited: 'no limit', apply: 'Apply', cut: 'Cut', same: 'Choose two different members.',
     },
     lies: {
       proven: 'Proved to have lied.', trust: 'Trust {name} again', heading: 'Liars', of: 'Behaviour of {name}',

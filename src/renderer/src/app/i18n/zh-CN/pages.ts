@@ -132,10 +132,10 @@ export default {
     faults: {
       healAll: '全部修复', undo: '撤销', undoOf: '撤销：{what}', partition: '分区：{groups}', paused: '{node} 已暂停', killed: '{node} 已被强制终止', stopped: '{node} 已停止',
       lying: { equivocate: '{node} 自相矛盾', forge: '{node} 伪造', silent: '{node} 沉默' },
-      linkOne: '{from} 到 {to}', linkBoth: '{from} 与 {to} 之间', cut: '切断', latency: '延迟增加 {ms} ms', latencyJitter: '延迟增加 {ms} ± {jitter} ms', loss: '丢失 {percent} %', bandwidth: '最多 {kilobytes} kB/s',
+      linkOne: '{from} 到 {to}', linkBoth: '{from} 与 {to} 之间', cut: '切断', latency: '延迟增加 {ms} ms', latencyJitter: '延迟增加 {ms} ± {jitter} ms', loss: '丢失 {percent} %', duplication: '重复 {percent} %', bandwidth: '最多 {kilobytes} kB/s',
     },
     link: {
-      heading: '链路故障', from: '从', to: '到', bothWays: '双向', latency: '延迟', jitter: '抖动', loss: '丢包', bandwidth: '带宽', unlimited: '不限', apply: '应用', cut: '切断', same: '请选择两个不同的成员。',
+      heading: '链路故障', from: '从', to: '到', bothWays: '双向', latency: '延迟', jitter: '抖动', loss: '丢包', duplication: '重复', bandwidth: '带宽', unlimited: '不限', apply: '应用', cut: '切断', same: '请选择两个不同的成员。',
     },
     lies: {
       proven: '已被证明说谎。', trust: '重新信任 {name}', heading: '说谎者', of: '{name} 的行为',
