@@ -27,7 +27,7 @@ const PARTS = {
   rekey: { argv: vitest('src/main/ssh/transport/rekey.test.ts'), env: { REKEY_MEBIBYTES: '3200' } },
   keeper: { argv: vitest('src/main/console/hosts/remote/hostile.test.ts'), env: { KEEPER_FRAMES: '10000000' } },
   simulator: { argv: [inRoot('scripts', 'sim.mjs'), '--nightly'], env: {} },
-  theory: { argv: vitest('test/simulation/theory'), env: { THEORY_SEEDS: process.env.THEORY_SEEDS ?? '100' } },
+  theory: { argv: vitest('test/simulation/theory', 'test/integration/theory'), env: { THEORY_SEEDS: process.env.THEORY_SEEDS ?? '100', THEORY_ROUNDS: process.env.THEORY_ROUNDS ?? '5' } },
   explore: { argv: vitest('test/simulation/explore.test.ts'), env: { EXPLORE: 'whole' } },
   pictures: { argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@pictures'], env: {} },
   planted: { argv: [inRoot('scripts', 'sim.mjs'), '--planted'], env: {} },

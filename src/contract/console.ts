@@ -15,6 +15,7 @@ import { prometheusContract } from './prometheus'
 import { receiversContract } from './receivers'
 import { sandboxContract } from './sandbox'
 import { shardsContract } from './shards'
+import { theoryContract } from './theory'
 import { transactionsContract } from './transactions'
 import { silencesContract } from './silences'
 import { systemContract } from './system'
@@ -39,5 +40,6 @@ export const consoleContract = {
   ...metricsContract,
   ...prometheusContract,
   ...systemContract,
+  ...theoryContract,
 } as const
 export type ConsoleContract = typeof consoleContract

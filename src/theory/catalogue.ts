@@ -5,10 +5,18 @@ import byzantineFaults from './scenarios/byzantine-faults'
 import cap from './scenarios/cap'
 import causalConsistency from './scenarios/causal-consistency'
 import chainReplication from './scenarios/chain-replication'
+import connections from './scenarios/connections'
 import crashFaults from './scenarios/crash-faults'
+import events from './scenarios/events'
 import eventualConsistency from './scenarios/eventual-consistency'
+import fiveSets from './scenarios/five-sets'
+import healthIssues from './scenarios/health-issues'
+import messages from './scenarios/messages'
+import metrics from './scenarios/metrics'
 import multiPrimary from './scenarios/multi-primary'
 import networkFaults from './scenarios/network-faults'
+import nodeLife from './scenarios/node-life'
+import orchestration from './scenarios/orchestration'
 import paxos from './scenarios/paxos'
 import pbft from './scenarios/pbft'
 import primaryAndBackups from './scenarios/primary-and-backups'
@@ -21,6 +29,7 @@ import synchronous from './scenarios/synchronous'
 
 /** In the order of the seed. */
 export const SCENARIOS: readonly Scenario[] = [
+  fiveSets, nodeLife, connections, messages, events, metrics, healthIssues, orchestration,
   cap, synchronous, asynchronous, crashFaults, byzantineFaults, networkFaults, paxos, raft, stateMachineReplication,
   strongConsistency, eventualConsistency, causalConsistency, readYourWrites, pbft, primaryAndBackups, multiPrimary, chainReplication, quorumReplication,
 ].sort((one, other) => one.number - other.number)

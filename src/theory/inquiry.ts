@@ -48,7 +48,8 @@ export class Inquiry {
   #undecided = 0
   #last: Trial | null = null
 
-  constructor(scenario: Scenario, { half, seed = scenario.seed, settings = {} }: Question) {
+  /** On processes there is one run: their steps show a break for certain. */
+  constructor(scenario: Scenario, { half, seed = scenario.seed, settings = {} }: Question, on: 'simulator' | 'processes' = 'simulator') {
     const { breaks } = scenario
     this.scenario = scenario
     this.half = half
@@ -57,7 +58,7 @@ export class Inquiry {
     this.settings = sensible(scenario, this.#search ? {} : settings, half).settings
     const isAs = (of: Half): boolean => Object.entries(settingsOf(scenario, of)).every(([id, value]) => this.settings[id] === value)
     if (this.#search) this.runsMax = breaks.runsMax
-    else this.runsMax = isAs('holds') || isNeverAll(scenario) ? 1 : isAs('breaks') ? breaks.runsMax : Math.min(OWN_RUNS_MAX, breaks.runsMax)
+    else this.runsMax = on === 'processes' || isAs('holds') || isNeverAll(scenario) ? 1 : isAs('breaks') ? breaks.runsMax : Math.min(OWN_RUNS_MAX, breaks.runsMax)
   }
 
   /** The seed of the next run; null after the last. */

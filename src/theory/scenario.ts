@@ -1,6 +1,7 @@
 /** The shape of a scenario. A scenario is plain data: it survives JSON. */
 import type { Story } from '../sim'
 import type { Check } from './checks'
+import type { ProcessCheck, ProcessSide } from './processes/plan'
 import type { Text } from './text'
 
 /** In the order of the seed. */
@@ -62,11 +63,19 @@ export interface SimulationRuns {
   readonly claim?: 'never-all'
 }
 
+/** Steps on real local clusters. */
+export interface RealRuns {
+  readonly sides: readonly Tunable<ProcessSide>[]
+  readonly checks: readonly Tunable<ProcessCheck>[]
+  /** Real processes can run it only with these settings. */
+  readonly needs?: Settings
+}
+
 /** What runs. A new kind is a member here and a case in `trial.ts`. */
-export type Runs = SimulationRuns
+export type Runs = (RealRuns & { readonly kind: 'processes' }) | SimulationRuns
 
 /** The widget that shows the point best, beside the drawing of the cluster. */
-export type Picture = 'topology' | 'history' | 'messages' | 'delays' | 'epochs' | 'logs'
+export type Picture = 'sheet' | 'topology' | 'history' | 'messages' | 'delays' | 'epochs' | 'logs'
 
 export type Half = 'holds' | 'breaks'
 
@@ -106,6 +115,8 @@ export interface Scenario {
   /** `answer` is the index of the option that is right with the scenario's own settings. */
   readonly guess: { readonly question: Text; readonly options: readonly Text[]; readonly answer: number }
   readonly runs: Runs
+  /** The same story as steps on real processes, if a simulated scenario has one. */
+  readonly real?: RealRuns
   readonly seed: number
   readonly picture: Picture
   readonly assumptions: readonly Assumption[]

@@ -3,6 +3,7 @@ import { present, seededRandom } from '../core/base'
 import { scriptedPlan, type FaultEvent, type SimulationPlan } from '../sim'
 import { invariantsOf, judgeRun, type Check } from './checks'
 import type { Finding, Outcome } from './finding'
+import type { RealSide } from './processes/record'
 import type { Scenario, Search, Settings, Side } from './scenario'
 import { tuned } from './settings'
 import type { Text } from './text'
@@ -13,6 +14,8 @@ export interface TrialSide {
   readonly plan?: SimulationPlan
   /** Of a side without a plan that can be played all the same. A step goes to the next stop. */
   readonly timeline?: { readonly durationMs: number; readonly stopsMs: readonly number[]; readonly faults?: readonly FaultEvent[] }
+  /** Absent unless real processes ran it. */
+  readonly real?: RealSide
 }
 
 export type PlannedSide = Required<Pick<TrialSide, 'title' | 'plan'>>
@@ -31,10 +34,17 @@ export const outcomeOf = (findings: readonly Finding[]): Outcome =>
 
 export const isNeverAll = ({ runs }: Scenario): boolean => 'claim' in runs
 
-const checksOf = ({ runs }: Scenario, settings: Settings): readonly Check[] => tuned<readonly Check[]>(runs.checks, settings)
+/** The outcome of the statement, from the findings of each side. */
+export function outcomeOfSides(scenario: Scenario, bySide: readonly (readonly Finding[])[]): Outcome {
+  const outcomes = bySide.map(outcomeOf)
+  if (!isNeverAll(scenario)) return outcomeOf(bySide.flat())
+  return outcomes.includes('kept') ? 'broken' : outcomes.includes('undecided') ? 'undecided' : 'kept'
+}
+
+const checksOf = ({ runs }: Scenario, settings: Settings): readonly Check[] => (runs.kind === 'simulation' ? tuned<readonly Check[]>(runs.checks, settings) : [])
 
 /** Returns the plans of a scenario on the simulator, without running them. */
-export function plansOf(scenario: Scenario, settings: Settings, seed: number, sides = scenario.runs.sides): readonly PlannedSide[] {
+export function plansOf(scenario: Scenario, settings: Settings, seed: number, sides = scenario.runs.kind === 'simulation' ? scenario.runs.sides : []): readonly PlannedSide[] {
   const invariants = invariantsOf(checksOf(scenario, settings))
   return tuned<readonly Side[]>(sides, settings).map(({ title, story }) => ({ title, plan: scriptedPlan(story, seed, invariants) }))
 }
@@ -43,15 +53,13 @@ export function plansOf(scenario: Scenario, settings: Settings, seed: number, si
 export function judgePlans(scenario: Scenario, settings: Settings, sides: readonly PlannedSide[]): Trial {
   const checks = checksOf(scenario, settings)
   const bySide = sides.map(({ plan }, side) => judgeRun(plan, checks, side))
-  const findings = bySide.flat()
-  const outcomes = bySide.map(outcomeOf)
-  const opposite = outcomes.includes('kept') ? 'broken' : outcomes.includes('undecided') ? 'undecided' : 'kept'
-  return { seed: present(sides[0], 'a scenario has a side').plan.seed, outcome: isNeverAll(scenario) ? opposite : outcomeOf(findings), sides, findings }
+  return { seed: present(sides[0], 'a scenario has a side').plan.seed, outcome: outcomeOfSides(scenario, bySide), sides, findings: bySide.flat() }
 }
 
 /** One run of a scenario that needs no real process. */
 export function runTrial(scenario: Scenario, settings: Settings, seed: number): Trial {
   switch (scenario.runs.kind) {
+    case 'processes': throw new Error(`The scenario ${scenario.id} needs real processes.`)
     case 'simulation': return judgePlans(scenario, settings, plansOf(scenario, settings, seed))
   }
 }

@@ -51,6 +51,8 @@ export const LAYERS = [
   row('src/main/console/conflicts', ['src/contract', 'src/core', 'src/wire', 'src/runtime/client', 'src/runtime/trust'], true),
   // A client for the transactions and sagas of the window.
   row('src/main/console/transactions', ['src/contract', 'src/core', 'src/wire', 'src/runtime/client', 'src/runtime/signer', 'src/runtime/trust'], true),
+  // It runs scenarios on a scratch console, as a user and as a client of its cluster.
+  row('src/main/console/theory', ['src/contract', 'src/core', 'src/wire', 'src/theory', 'src/runtime/client', 'src/runtime/trust'], true),
   // Other machines are reached over SSH.
   row('src/main/console/hosts', ['src/contract', 'src/core', 'src/wire', 'src/main/ssh', 'src/main/installed'], true, ['valibot']),
   row('src/main/console/operations', ['src/contract', 'src/core', 'src/main/console/hosts'], true, ['valibot']),

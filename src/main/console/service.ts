@@ -45,6 +45,7 @@ import { createSandboxCluster, loadHandlers, sandboxHandlers, startTelling, type
 import { shardHandlers } from './shard-handlers'
 import { createNotices, createSettings, holdYoungHeap, Updates, type Notices, type SettingsStore } from './system'
 import { systemHandlers } from './system-handlers'
+import { openTheory, type TheoryRuns } from './theory-handlers'
 import { createTopic } from './topic'
 import { inZones, UsedHosts } from './used-hosts'
 import { createWays } from './ways'
@@ -94,6 +95,7 @@ export class ConsoleService {
   private readonly ways = createWays()
   private readonly sandbox: Sandbox
   private readonly probes: Probes
+  private readonly theory: TheoryRuns
   private readonly engines: Engines
   private readonly prometheus: Prometheus
   private readonly usedHosts: UsedHosts
@@ -148,6 +150,7 @@ export class ConsoleService {
     })
     this.sandbox = this.openSandbox()
     this.probes = openProbes(this.sandboxOptions(), this.live, this.recorder.health)
+    this.theory = openTheory(options, directory.file('theory-scratch'), createConsole)
     this.engines = this.openEngines()
     this.metrics = new Metrics({ ...options, directory, notices: this.notices, portOwner, clusters: this.registry.list, viewOf: this.live.toldView, alertsOf: (clusterId) => this.recorder.health.open(clusterId) })
     this.prometheus = new Prometheus({
@@ -205,7 +208,7 @@ export class ConsoleService {
     for (const part of [this.sleep, this.roaming, this.live, this.engines, this.metrics, this.prometheus, this.usedHosts, this.updates]) part?.close()
     if (options.onlyRecords !== true) recorder.event(consoleEvent('console-stopped', 'event.console-stopped', { atMs: options.nowMs(), clusterId: null }))
     const timer = new Promise<void>((resolve) => void setTimeout(resolve, STOP_TIMEOUT_MS).unref())
-    await Promise.race([this.probes.close().then(() => this.sandbox.close()), timer])
+    await Promise.race([Promise.all([this.theory.close(), this.probes.close().then(() => this.sandbox.close())]), timer])
     this.hosts.close()
     for (const channel of this.channels) channel.close()
     await this.commandSocket?.close()
@@ -380,7 +383,7 @@ export class ConsoleService {
       ...sandboxHandlers(this.sandboxOptions()),
       ...shardHandlers(this.sandboxOptions()),
       ...loadHandlers(this.sandboxOptions()),
-      ...this.probes.handlers,
+      ...this.probes.handlers, ...this.theory.handlers,
       ...hostHandlers({ desk: this.desk, ways: this.ways, used: this.usedHosts }),
       ...engines.handlers,
       ...recorder.handlers,

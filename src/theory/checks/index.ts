@@ -78,10 +78,12 @@ export function observe(plan: SimulationPlan, checks: readonly Check[]): Observe
   return { plan, events, moments, violation, operations: simulation.script?.operations() ?? [] }
 }
 
+/** `names`: for a checker that is not among those of simulated runs. */
+export function findingOf(check: string, side: number, judged: Judged, names = LABELS[check as Check['name']]): Finding {
+  return { check, side, ...judged, label: judged.outcome === 'undecided' ? { en: 'undecided', zh: '无法判定' } : names[judged.outcome] }
+}
+
 export function judgeRun(plan: SimulationPlan, checks: readonly Check[], side: number): readonly Finding[] {
   const observed = observe(plan, checks)
-  return checks.map((check) => {
-    const judged = judge(check, observed)
-    return { check: check.name, side, ...judged, label: judged.outcome === 'undecided' ? { en: 'undecided', zh: '无法判定' } : LABELS[check.name][judged.outcome] }
-  })
+  return checks.map((check) => findingOf(check.name, side, judge(check, observed)))
 }

@@ -1,4 +1,5 @@
 import type { Story } from '../../sim'
+import type { ProcessStep } from '../processes/plan'
 import type { Scenario, Tunable } from '../scenario'
 
 const STORY = {
@@ -29,6 +30,14 @@ const PROOF = {
   faults: [{ kind: 'partition', shape: 'isolate', node: { $: 'majority', on: 'n3', off: 'n1' }, atMs: 700, untilMs: 1_700 }],
   clients: [{ name: 'Ann', fromMs: 1_300, steps: [{ f: 'write', key: 'x', at: 'n1' }] }, { name: 'Ben', fromMs: 1_500, steps: [{ f: 'read', key: 'x', at: 'n3' }] }],
 } as const satisfies Tunable<Omit<Story, 'protocol'>>
+
+const REAL_STEPS = [
+  { do: 'ask', client: 'Ann', f: 'write', keys: ['x'], at: 'n1' },
+  { do: 'ask', client: 'Ben', f: 'read', keys: ['x'], at: { $: 'apart', on: 'n3', off: 'n1' }, untilFound: true },
+  { $: 'cut', on: { do: 'partition', groups: { $: 'majority', on: [['n1', 'n2'], ['n3']], off: [['n1'], ['n2', 'n3']] } } },
+  { do: 'ask', client: 'Ann', f: 'write', keys: ['x'], at: 'n1', mayFail: { $: 'cut', on: { $: 'majority', on: false, off: true } } },
+  { do: 'ask', client: 'Ben', f: 'read', keys: ['x'], at: { $: 'apart', on: 'n3', off: 'n1' }, mayFail: { $: 'cut', on: { $: 'apart', on: { $: 'majority' }, off: { $: 'majority', on: false, off: true } } } },
+] as const satisfies readonly Tunable<ProcessStep>[]
 
 const RAFT = { en: 'Raft register', zh: 'Raft 寄存器' }
 const GOSSIP = { en: 'Gossiping register', zh: 'Gossip 寄存器' }
@@ -70,6 +79,13 @@ export default {
   runs: {
     kind: 'simulation', claim: 'never-all', checks: [{ name: 'linearizable', mayBeSilent: true }, { name: 'available' }, { name: 'partitioned' }],
     sides: [{ title: RAFT, story: { ...STORY, protocol: 'raft' } }, { title: GOSSIP, story: { ...STORY, protocol: 'multi-primary' } }],
+  },
+  real: {
+    checks: [{ name: 'linearizable', mayBeSilent: true }, { name: 'available' }, { name: 'partitioned' }],
+    sides: [
+      { title: RAFT, cluster: { protocol: 'raft', nodes: 3, options: { forwarding: true } }, steps: REAL_STEPS },
+      { title: GOSSIP, cluster: { protocol: 'multi-primary', nodes: 3, options: { conflicts: 'last-write' } }, steps: REAL_STEPS },
+    ],
   },
   holds: { says: { en: 'During the cut, each store gives up either consistency or availability.', zh: '分区期间，每个存储都要放弃一致性或可用性之一。' } },
   breaks: {

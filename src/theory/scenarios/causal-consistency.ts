@@ -47,6 +47,22 @@ export default {
       },
     }],
   },
+  real: {
+    checks: [{ name: 'causal' }],
+    sides: [{
+      title: { en: 'Multi-primary', zh: '多主复制' }, cluster: { protocol: 'multi-primary', nodes: 3, options: { conflicts: 'last-write' } },
+      steps: [
+        { do: 'partition', groups: [['n1', 'n2'], ['n3']] },
+        { do: 'ask', client: 'Ann', f: 'write', keys: ['question'], at: 'n1', level: { $: 'causal', on: 'causal', off: 'eventual' } },
+        { do: 'ask', client: 'Ben', f: 'read', keys: ['question'], at: 'n2', level: { $: 'causal', on: 'causal', off: 'eventual' }, untilFound: true },
+        { do: 'ask', client: 'Ben', f: 'write', keys: ['answer'], at: 'n2', level: { $: 'causal', on: 'causal', off: 'eventual' } },
+        { do: 'ask', client: 'Cy', f: 'read', keys: ['answer'], at: 'n2', level: { $: 'causal', on: 'causal', off: 'eventual' } },
+        { do: 'ask', client: 'Cy', f: 'read', keys: ['question'], at: 'n3', level: { $: 'causal', on: 'causal', off: 'eventual' }, mayFail: { $: 'causal' } },
+        { do: 'heal' },
+        { do: 'ask', client: 'Cy', f: 'read', keys: ['question'], at: 'n3', level: { $: 'causal', on: 'causal', off: 'eventual' } },
+      ],
+    }],
+  },
   holds: { says: { en: 'A reader that has seen the answer also sees the question.', zh: '看到回答的读者一定也能看到问题。' } },
   breaks: {
     without: 'causal', settings: { causal: false }, runsMax: 50,

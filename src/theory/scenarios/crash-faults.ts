@@ -51,6 +51,25 @@ export default {
       },
     }],
   },
+  real: {
+    needs: { honestDisk: true }, checks: [{ name: 'nothing-lost' }, { name: 'progress', look: 'minority', untilLook: 'back' }],
+    sides: [{
+      title: { en: 'Raft', zh: 'Raft' }, cluster: { protocol: 'raft', nodes: 3 },
+      steps: [
+        { do: 'ask', client: 'Ann', f: 'write', keys: ['k1', 'k2'] },
+        { do: 'kill', node: 'n1' },
+        { do: 'look', name: 'minority', until: [{ is: 'silent', node: 'n1' }, { is: 'led' }] },
+        { do: 'ask', client: 'Ann', f: 'write', keys: ['k3', 'k4'] },
+        { do: 'kill', node: 'n2' },
+        { do: 'ask', client: 'Ann', f: 'write', keys: ['k5'], mayFail: true },
+        { do: 'kill', node: 'n3' },
+        { $: 'staggered', on: { do: 'start', node: 'n1' } }, { $: 'staggered', on: { do: 'start', node: 'n2' } }, { $: 'staggered', on: { do: 'look', until: [{ is: 'led' }] } },
+        { do: 'heal' },
+        { do: 'look', name: 'back', until: [{ is: 'whole' }] },
+        { do: 'ask', client: 'Ben', f: 'read', keys: ['k1', 'k2', 'k3', 'k4', 'k5'] },
+      ],
+    }],
+  },
   holds: { says: { en: 'Writes go on while a majority runs, and no acknowledged write is lost.', zh: '只要多数派还在运行，写入就能继续；已确认的写入一个也不丢。' } },
   breaks: {
     without: 'honestDisk', settings: { honestDisk: false }, runsMax: 50,

@@ -50,6 +50,22 @@ export default {
       },
     }],
   },
+  real: {
+    checks: [{ name: 'converged' }],
+    sides: [{
+      title: { en: 'Multi-primary', zh: '多主复制' }, cluster: { protocol: 'multi-primary', nodes: 3, options: { conflicts: 'last-write' } },
+      steps: [
+        { do: 'partition', groups: [['n1'], ['n2', 'n3']] },
+        { do: 'ask', client: 'Ann', f: 'write', keys: ['x'], at: 'n1', level: 'eventual' },
+        { do: 'ask', client: 'Ben', f: 'write', keys: ['x'], at: 'n2', level: 'eventual' },
+        { do: 'ask', client: 'Ann', f: 'read', keys: ['x'], at: 'n1', level: 'eventual' },
+        { $: 'heals', on: { do: 'heal' } },
+        { do: 'look', until: [{ $: 'heals', on: { is: 'level' }, off: { is: 'issue', key: 'link-failed:partition' } }], rounds: 2 },
+        { do: 'ask', client: 'Ann', f: 'read', keys: ['x'], at: 'n1', level: 'eventual' },
+        { do: 'ask', client: 'Ben', f: 'read', keys: ['x'], at: 'n2', level: 'eventual' },
+      ],
+    }],
+  },
   holds: { says: { en: 'The values differ during the cut, and agree after it.', zh: '分区期间各节点的值不同，恢复之后归于一致。' } },
   breaks: {
     without: 'heals', settings: { heals: false }, runsMax: 50,

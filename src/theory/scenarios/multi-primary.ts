@@ -47,6 +47,20 @@ export default {
       },
     }],
   },
+  real: {
+    checks: [{ name: 'nothing-lost' }],
+    sides: [{
+      title: { en: 'Multi-primary', zh: '多主复制' }, cluster: { protocol: 'multi-primary', nodes: 3, options: { conflicts: { $: 'siblings', on: 'siblings', off: 'last-write' } } },
+      steps: [
+        { do: 'partition', groups: [['n1'], ['n2', 'n3']] },
+        { do: 'ask', client: 'Ann', f: 'write', keys: ['cart'], at: 'n1', level: 'eventual' },
+        { do: 'ask', client: 'Ben', f: 'write', keys: ['cart'], at: 'n2', level: 'eventual' },
+        { do: 'heal' },
+        { do: 'look', until: [{ is: 'level' }], rounds: 2 },
+        { do: 'ask', client: 'Cy', f: 'read', keys: ['cart'], at: 'n3', level: 'eventual' },
+      ],
+    }],
+  },
   holds: { says: { en: 'Both versions stay: no acknowledged write vanishes unnoticed.', zh: '两个版本都留下：没有已确认的写入悄悄消失。' } },
   breaks: {
     without: 'siblings', settings: { siblings: false }, runsMax: 50,

@@ -52,6 +52,26 @@ export default {
       },
     }],
   },
+  real: {
+    checks: [{ name: 'linearizable' }],
+    sides: [{
+      title: { $: 'majority', on: { en: 'Raft', zh: 'Raft' }, off: { en: 'Quorums, R = W = 1', zh: '法定人数复制，R = W = 1' } },
+      cluster: { $: 'majority', on: { protocol: 'raft', nodes: 3, options: { forwarding: true } }, off: { protocol: 'quorum', nodes: 3, options: { read: 1, write: 1 } } },
+      steps: [
+        { do: 'ask', client: 'Ann', f: 'write', keys: ['x'], at: 'n1' },
+        { do: 'cut', from: 'n1', to: 'n2', isOneWay: true },
+        { do: 'ask', client: 'Ben', f: 'read', keys: ['x'], at: 'n2', mayFail: true },
+        { do: 'partition', groups: [['n1'], ['n2', 'n3']] },
+        { do: 'ask', client: 'Cy', f: 'write', keys: ['x'], at: 'n3' },
+        { do: 'ask', client: 'Ann', f: 'read', keys: ['x'], at: 'n1', mayFail: { $: 'majority' } },
+        { do: 'heal' },
+        { do: 'lose', from: 'n1', to: 'n3', share: { $: 'loss', times: 0.01 } },
+        { do: 'slow', from: 'n2', to: 'n3', latencyMs: 50 },
+        { do: 'ask', client: 'Ann', f: 'write', keys: ['x'], at: 'n1' },
+        { do: 'ask', client: 'Ben', f: 'read', keys: ['x'], at: 'n2' },
+      ],
+    }],
+  },
   holds: { says: { en: 'Under four faults of the network the history is linearizable, and the cut link is named.', zh: '四种网络故障之下，历史仍是线性一致的，被切断的链路也被准确指出。' } },
   breaks: {
     without: 'majority', settings: { majority: false }, runsMax: 50,

@@ -42,6 +42,20 @@ export default {
       },
     }],
   },
+  real: {
+    checks: [{ name: 'read-your-writes' }],
+    sides: [{
+      title: { en: 'Multi-primary', zh: '多主复制' }, cluster: { protocol: 'multi-primary', nodes: 3, options: { conflicts: 'last-write' } },
+      steps: [
+        { do: 'partition', groups: [['n1'], ['n2', 'n3']] },
+        { do: 'ask', client: 'Ann', f: 'write', keys: ['x'], at: 'n1', level: 'read-your-writes' },
+        { do: 'ask', client: 'Ann', f: 'read', keys: ['x'], at: 'n2', level: 'read-your-writes', hasSession: { $: 'session' }, mayFail: { $: 'session' } },
+        { do: 'heal' },
+        { do: 'ask', client: 'Ann', f: 'read', keys: ['x'], at: 'n2', level: 'read-your-writes', hasSession: { $: 'session' } },
+        { do: 'ask', client: 'Ann', f: 'read', keys: ['x'], at: 'n3', level: 'read-your-writes', hasSession: { $: 'session' } },
+      ],
+    }],
+  },
   holds: { says: { en: 'At every replica Ann finds her own write, or waits for it.', zh: '无论在哪个副本，Ann 要么读到自己的写入，要么等它到达。' } },
   breaks: { without: 'session', settings: { session: false }, runsMax: 20, says: { en: 'Without the token, her write seems to be gone.', zh: '没有令牌，她的写入看上去消失了。' } },
 } satisfies Scenario

@@ -49,6 +49,21 @@ export default {
       },
     }],
   },
+  real: {
+    checks: [{ name: 'linearizable' }],
+    sides: [{
+      title: { en: 'Raft', zh: 'Raft' }, cluster: { protocol: 'raft', nodes: 3, options: { forwarding: true } },
+      steps: [
+        { do: 'ask', client: 'Ann', f: 'write', keys: ['x'], at: 'n3' },
+        { do: 'ask', client: 'Ben', f: 'read', keys: ['x'], at: 'n2' },
+        { do: 'partition', groups: [['n1', 'n2'], ['n3']] },
+        { do: 'ask', client: 'Ann', f: 'write', keys: ['x'], at: 'n1' },
+        { do: 'ask', client: 'Ben', f: 'read', keys: ['x'], at: 'n3', level: { $: 'strong', off: 'eventual' }, mayFail: { $: 'strong' } },
+        { do: 'heal' },
+        { do: 'ask', client: 'Ben', f: 'read', keys: ['x'], at: 'n3', level: { $: 'strong', off: 'eventual' } },
+      ],
+    }],
+  },
   holds: { says: { en: 'Through every member, each operation has one moment at which it takes effect.', zh: '无论经由哪个节点，每个操作都有一个生效的瞬间。' } },
   breaks: {
     without: 'strong', settings: { strong: false }, runsMax: 50,

@@ -17,8 +17,8 @@ export interface Running {
 }
 
 /** @param input null: standard input stays open */
-export function quorate(argv: readonly string[], input: string | null = '', detached = false): Running {
-  const child = spawn(process.execPath, [built.cliEntry, ...argv], { detached })
+export function quorate(argv: readonly string[], input: string | null = '', detached = false, env: NodeJS.ProcessEnv = {}): Running {
+  const child = spawn(process.execPath, [built.cliEntry, ...argv], { detached, env: { ...process.env, ...env } })
   const told = { stdout: '', stderr: '' }
   for (const name of ['stdout', 'stderr'] as const) child[name].on('data', (part: Buffer) => { told[name] += part.toString() })
   child.stdin.on('error', () => undefined)

@@ -5,7 +5,7 @@ import { theoryCommand } from './command'
 
 async function run(args: string, stop = new AbortController().signal): Promise<Outcome> {
   let outcome: Outcome = { exitCode: -1 }
-  await theoryCommand({ stop: () => stop }, (ended) => { outcome = ended }).parseAsync(args.split(' '), { from: 'user' })
+  await theoryCommand({ stop: () => stop, err: () => undefined }, (ended) => { outcome = ended }).parseAsync(args.split(' '), { from: 'user' })
   return outcome
 }
 const jsonOf = ({ stdout = '' }: Outcome): unknown => JSON.parse(stdout)
@@ -27,7 +27,7 @@ describe('quorate theory', () => {
     expect([stopped.exitCode, jsonOf(stopped)]).toMatchObject([1, { runs: 1, asExpected: false }])
   })
 
-  it.each([['run causal', 'Try causal-consistency'], ['run 2', 'Try cap'], ['run zebra', 'quorate theory list'], ['run cap --seed 4294967296', 'is no seed']])('refuses %s', async (args, hint) => {
+  it.each([['run causal', 'Try causal-consistency'], ['run 2', 'Try cap'], ['run pbft --real', 'choose one of cap'], ['run crash-faults --real --breaks', 'needs the simulator'], ['run cap --real --breaks', 'needs the simulator'], ['run zebra', 'quorate theory list'], ['run cap --seed 4294967296', 'is no seed']])('refuses %s', async (args, hint) => {
     expect(await run(args)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(hint) as string })
   })
 })

@@ -1,9 +1,9 @@
 /** `quorate theory`: lists the scenarios, and runs one half of one. */
 import { setImmediate } from 'node:timers/promises'
 import { Command } from 'commander'
-import { ok } from '../../../core/base'
+import { ok, type Result } from '../../../core/base'
 import { timeline } from '../../../core/checker'
-import { CHAPTERS, Inquiry, SCENARIOS, scenarioOf, SEED_MAX, type Reason, type Verdict } from '../../../theory'
+import { canRunOnProcesses, CHAPTERS, Inquiry, needsProcesses, SCENARIOS, scenarioOf, SEED_MAX, settingsOf, type Half, type Reason, type Scenario, type Verdict } from '../../../theory'
 import { EXIT } from '../exit-codes'
 import type { Finish } from '../fault-command'
 import { failed, inForm, printed, type Outcome } from '../outcome'
@@ -13,26 +13,32 @@ import { columns } from '../table'
 export interface TheoryEnvironment {
   /** Aborted by Ctrl-C. */
   readonly stop: () => AbortSignal
+  /** Shows the steps of a run on real processes. */
+  readonly err: (text: string) => void
 }
 
 interface Given {
   readonly breaks?: boolean
+  readonly real?: boolean
   readonly seed?: string
   readonly json?: boolean
 }
 
 const COLUMNS = 120
+const STOPPED = { asExpected: false, isDone: false, runs: 0, runsMax: 0, sentence: { en: 'The run was stopped before it had a verdict.' }, reason: null }
 
 const HELP = `
 Examples:
   $ quorate theory list
   $ quorate theory run cap
   $ quorate theory run read-your-writes --breaks --seed 7
+  $ quorate theory run cap --real
 
 Exit codes:
   0  the half ended as the theory says: it held, it broke, or the search found nothing
   1  it did not, or it was stopped before the end
-  2  wrong usage, or no such scenario`
+  2  wrong usage, or no such scenario
+  6  the real processes could not be started, or a step failed`
 
 function list(): Outcome {
   const lines = columns(SCENARIOS.map(({ number, id, title }) => [String(number).padStart(4), id, title.en])).split('\n')
@@ -61,13 +67,25 @@ async function conclude(inquiry: Inquiry, stop: AbortSignal): Promise<Verdict> {
   }
 }
 
+function notOnProcesses(scenario: Scenario, half: Half): Outcome {
+  const others = SCENARIOS.filter((each) => each.real !== undefined).map(({ id }) => id)
+  return scenario.real === undefined
+    ? failed({ code: 'usage', message: `The scenario ${scenario.id} does not run on real processes.`, hint: `Leave out --real, or choose one of ${others.join(', ')}.` })
+    : failed({ code: 'usage', message: `The half "${half}" of ${scenario.id} needs the simulator.`, hint: 'Leave out --real or --breaks.' })
+}
+
 async function run(id: string, given: Given, environment: TheoryEnvironment): Promise<Outcome> {
   const scenario = scenarioOf(id)
   if (scenario === null) return unknownScenario(id)
   const seed = given.seed === undefined ? ok(scenario.seed) : parseInteger(given.seed, 0, SEED_MAX, 'seed')
   if (!seed.ok) return failed(seed.error)
   const half = given.breaks === true ? 'breaks' : 'holds'
-  const { asExpected, isDone, runs, runsMax, sentence, reason } = await conclude(new Inquiry(scenario, { half, seed: seed.value }), environment.stop())
+  const isReal = needsProcesses(scenario) || given.real === true
+  if (isReal && !canRunOnProcesses(scenario, settingsOf(scenario, half), half)) return notOnProcesses(scenario, half)
+  const inquiry = new Inquiry(scenario, { half, seed: seed.value }, isReal ? 'processes' : 'simulator')
+  const ended: Result<Verdict> = isReal ? await (await import('./real')).concludeHere(inquiry, environment.err) : ok(await conclude(inquiry, environment.stop()))
+  if (!ended.ok && ended.error.code !== 'cancelled') return failed(ended.error)
+  const { asExpected, isDone, runs, runsMax, sentence, reason } = ended.ok ? ended.value : STOPPED
   const ending = asExpected ? 'as the theory says' : isDone ? 'NOT as the theory says' : 'stopped before the end'
   const text = [
     `${scenario.number}. ${scenario.title.en}`, `   ${scenario.formula}`, '', `${asExpected ? '✓' : '✗'} ${sentence.en}`,
@@ -82,7 +100,8 @@ export function theoryCommand(environment: TheoryEnvironment, finish: Finish): C
   command.command('list').description('list the scenarios by chapter').option('--json', 'print JSON').addHelpText('after', HELP)
     .action((given: Given) => { finish(inForm(list(), given.json)) })
   command.command('run').description('run one half of a scenario').argument('<id>', 'the scenario, as the list names it')
-    .option('--breaks', 'take one assumption away: the checker must say no').option('--seed <seed>', 'the seed of the first run').option('--json', 'print JSON')
+    .option('--breaks', 'take one assumption away: the checker must say no').option('--real', 'run a simulated scenario on real processes')
+    .option('--seed <seed>', 'the seed of the first run').option('--json', 'print JSON')
     .addHelpText('after', HELP)
     .action(async (id: string, given: Given) => { finish(inForm(await run(id, given, environment), given.json)) })
   return command

@@ -1,0 +1,162 @@
+/** Carries out the steps of one side through the calls of the console, and keeps the record. */
+import { isUnderWay } from '../../../contract/operations'
+import type { Fault, LinkFault } from '../../../contract/sandbox'
+import { present, type Failure } from '../../../core/base'
+import type { Deed, Look, ProcessSide, ProcessStep, RunRecord, Sight } from '../../../theory'
+import { Halt, type Bench } from './bench'
+import { Clients } from './clients'
+
+type StepOf<Do extends ProcessStep['do']> = Extract<ProcessStep, { readonly do: Do }>
+
+const LOAD = { ratePerSecond: 40, valueBytes: 64, readShare: 0.25, clients: 2 }
+const UNHARMED = { kind: 'link', bothWays: false, cut: false, latencyMs: 0, jitterMs: 0, loss: 0, bytesPerSecondMax: null } as const satisfies Partial<LinkFault>
+const OPTION_STEP_ENTRIES = 1_000
+
+export class SideRun {
+  private readonly bench: Bench
+  private readonly side: ProcessSide
+  private readonly first: Sight
+  private readonly clients: Clients
+  private readonly looks: Look[] = []
+  /** The processes that were stopped past the console, by the ids of their members. */
+  private readonly frozen = new Map<string, number>()
+  private joined = ''
+  private writing: Promise<void> | null = null
+  private isOver = false
+
+  constructor(bench: Bench, side: ProcessSide, first: Sight) {
+    this.bench = bench
+    this.side = side
+    this.first = first
+    this.clients = new Clients(bench, first.moment.atMs)
+  }
+
+  /** `onStep` is called as each step begins. */
+  async run(onStep: () => void): Promise<RunRecord> {
+    const { bench, clients, first, looks } = this
+    const deeds: Deed[] = []
+    const end = (): void => {
+      this.isOver = true
+      clients.close()
+    }
+    bench.stop.addEventListener('abort', end)
+    try {
+      for (const step of this.side.steps) {
+        await bench.pause(0)
+        onStep()
+        const nodeId = 'node' in step ? this.idOf(step.node) : null
+        const began = { step, atMs: Date.now(), afterEvent: bench.events.at(-1)?.id ?? 0 }
+        const refusal = step.do === 'offer' ? await this.offer(step) : await this.carryOut(step, nodeId ?? '').then(() => null)
+        deeds.push({ ...began, refusal, nodeId: step.do === 'add' ? this.joined : nodeId })
+      }
+      this.isOver = true
+      await this.writing
+      await bench.pause(0)
+      const events = bench.events.map((event) => ({ ...event, key: event.sentence.key }))
+      return { cluster: this.side.cluster, first, last: bench.sight(), looks, deeds, events, lists: [...bench.lists], operations: clients.operations() }
+    } finally {
+      bench.stop.removeEventListener('abort', end)
+      end()
+      for (const pid of this.frozen.values()) signal(pid, 'SIGCONT')
+    }
+  }
+
+  private get leader(): string | null {
+    const { leader } = this.bench.sight().derivation
+    return 'value' in leader ? leader.value : null
+  }
+
+  private idOf(who: string): string {
+    return who === 'new' ? this.joined : who
+  }
+
+  private async carryOut(step: Exclude<ProcessStep, StepOf<'offer'>>, nodeId: string): Promise<unknown> {
+    const { bench } = this
+    const { clusterId } = bench
+    switch (step.do) {
+      case 'look': return this.look(step)
+      case 'kill': case 'stop': case 'start': return bench.call('sandbox.node', { clusterId, nodeId, action: step.do })
+      case 'freeze': return this.freeze(nodeId)
+      case 'lead': return bench.call('sandbox.transfer', { clusterId, to: nodeId }, () => this.leader === nodeId)
+      case 'add': return this.add()
+      case 'remove': return bench.remove(nodeId)
+      case 'heal': return bench.call('sandbox.healAll', { clusterId })
+      case 'load': return bench.call('load.start', { clusterId, settings: LOAD })
+      case 'stop-all': return bench.call('sandbox.stop', { clusterId })
+      case 'start-all': return bench.call('sandbox.start', { clusterId })
+      case 'raise-option': return this.raiseOption()
+      case 'slow': return this.harm({ ...UNHARMED, from: step.from, to: step.to, latencyMs: step.latencyMs })
+      case 'lose': return this.harm({ ...UNHARMED, from: step.from, to: step.to, loss: step.share })
+      case 'double': return this.harm({ ...UNHARMED, from: step.from, to: step.to, duplication: step.share })
+      case 'cut': return this.harm({ ...UNHARMED, from: step.from, to: step.to, cut: true, bothWays: step.isOneWay !== true })
+      case 'partition': return this.harm({ kind: 'partition', groups: step.groups.map((group) => [...group]) })
+      case 'rules': return this.setRules(step)
+      case 'ask': return this.clients.ask(step)
+      case 'write-on': return void (this.writing = this.clients.writeWhile(() => !this.isOver))
+      // The record is altered when it is judged.
+      case 'alter': return null
+    }
+  }
+
+  /** If the states do not come, the look is kept all the same: the checkers will say what is wrong. */
+  private async look({ name = '', until, rounds = 1 }: StepOf<'look'>): Promise<void> {
+    const states = until.map((state) => ('node' in state ? { ...state, node: this.idOf(state.node) } : state))
+    const { sight, afterMs } = await this.bench.look(states, rounds, this.first, new Set(this.frozen.keys()))
+    this.looks.push({ ...sight, name, until, afterMs })
+  }
+
+  /** Clients rely on a partition from the next step on. */
+  private async harm(fault: Fault): Promise<void> {
+    await this.bench.call('sandbox.addFault', { clusterId: this.bench.clusterId, fault })
+    if (fault.kind === 'partition') await this.bench.look([], 2, null)
+  }
+
+  private freeze(id: string): void {
+    const pid = this.bench.state.nodes.find(({ nodeId }) => nodeId === id)?.pid ?? null
+    if (pid === null || !signal(pid, 'SIGSTOP')) throw new Halt(`This system cannot freeze the process of ${id}.`)
+    this.frozen.set(id, pid)
+  }
+
+  private async add(): Promise<void> {
+    const { bench } = this
+    const { length } = bench.state.nodes
+    await bench.call('sandbox.member', { clusterId: bench.clusterId, change: { kind: 'add' } }, () => bench.state.nodes.length > length)
+    await bench.until(() => bench.state.nodes.length > length)
+    this.joined = bench.state.nodes.at(-1)?.nodeId ?? ''
+  }
+
+  /** A change that stopped half way goes on when it is asked for again. */
+  private async raiseOption(): Promise<void> {
+    const { bench } = this
+    const options = { snapshotAfterEntries: present(bench.state.options.snapshotAfterEntries, 'every protocol takes snapshots') + OPTION_STEP_ENTRIES }
+    const isDone = (): boolean => [bench.state.options, ...bench.state.nodes.flatMap(({ runsWith }) => runsWith ?? [])].every((each) => each.snapshotAfterEntries === options.snapshotAfterEntries)
+    for (let tries = 0; tries < bench.state.nodes.length && !isDone(); tries++) {
+      await bench.call('sandbox.setOptions', { clusterId: bench.clusterId, options }, isDone)
+      await bench.until(() => !isUnderWay(bench.state.operation))
+    }
+  }
+
+  private async setRules({ codes, isOff, limit }: StepOf<'rules'>): Promise<void> {
+    for (const code of codes) {
+      this.bench.changedRules.add(code)
+      await this.bench.call('health.setRule', { clusterId: this.bench.clusterId, code, resolveAfterMs: 0, ...(isOff && { enabled: false }), ...(limit !== undefined && { limit }) })
+    }
+  }
+
+  /** Returns the refusal, or null if the console took it. */
+  private async offer({ flaw }: StepOf<'offer'>): Promise<Failure | null> {
+    const { client, clusterId } = this.bench
+    const answer = flaw === 'port'
+      ? await client.call('sandbox.create', { name: 'Port 0', nodes: 1, port: 0 })
+      : await client.call('sandbox.member', { clusterId, change: flaw === 'id' ? { kind: 'promote', nodeId: '' } : { kind: 'add', host: { name: '' } } })
+    return answer.ok ? null : answer.error
+  }
+}
+
+function signal(pid: number, name: 'SIGSTOP' | 'SIGCONT'): boolean {
+  try {
+    return process.kill(pid, name)
+  } catch {
+    return false
+  }
+}

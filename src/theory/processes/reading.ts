@@ -1,0 +1,50 @@
+/** Small readings of what the members say, and how a checker of real runs answers. */
+import { knownOr, type LinkObservation, type NodeObservation } from '../../core/observation'
+import { broken, kept, trace, type Judged } from '../checks/observed'
+import type { Text } from '../text'
+import type { Ends } from './plan'
+import type { Row, RunRecord, Sight, Table } from './record'
+
+export const answersIn = ({ moment }: Sight): readonly NodeObservation[] => moment.observations.filter(({ reachability }) => reachability === 'ok')
+export const answerOf = (sight: Sight, id: string): NodeObservation | undefined => answersIn(sight).find(({ nodeId }) => nodeId === id)
+export const linkIn = (sight: Sight, { from, to }: Ends): LinkObservation | undefined => answerOf(sight, from)?.links.find(({ peerId }) => peerId === to)
+export const leaderIn = ({ derivation: { leader } }: Sight): string | null => ('value' in leader ? leader.value : null)
+export const runningIn = ({ processes }: Pick<Sight, 'processes'>): readonly string[] => processes.flatMap(({ nodeId, state }) => (state === 'running' ? [nodeId] : []))
+export const pairsOf = (ids: readonly string[]): readonly Ends[] => ids.flatMap((from) => ids.flatMap((to) => (from === to ? [] : [{ from, to }])))
+export const arrow = ({ from, to }: Ends): string => `${from} → ${to}`
+
+export function rttOf(sight: Sight, ends: Ends): number | null {
+  const link = linkIn(sight, ends)
+  return link === undefined ? null : knownOr(link.rttMs, null)
+}
+
+/** The frames of a link since the first sight, as its receiver counted them against the sender's sequence numbers. Null if it does not say. */
+export function ledgerOf(first: Sight, sight: Sight, { from, to }: Ends): Readonly<Record<'sent' | 'received' | 'missing' | 'doubled', number>> | null {
+  const [before, now] = [first, sight].map((each) => answerOf(each, to)?.extras)
+  if (before === undefined || now?.[`framesReceived.${from}`] === undefined) return null
+  const since = (name: string): number => Number(now[`frames${name}.${from}`] ?? 0) - Number(before[`frames${name}.${from}`] ?? 0)
+  const [received, missing, doubled] = [since('Received'), since('Missing'), since('Doubled')]
+  return { sent: received + missing - doubled, received, missing, doubled }
+}
+
+export interface Sheeted extends Judged {
+  readonly table?: Table
+}
+
+/** A row of the table, with what is wrong in it as a clause. */
+export interface Line extends Omit<Row, 'isWrong'> {
+  readonly atMs?: number
+  readonly flaw: Text | null
+}
+
+const REASON_STEPS_MAX = 4
+
+/** Kept unless a line has a flaw. The first flaw is the clause, and the first few are the reason. */
+export function verdictOn({ first }: RunRecord, columns: readonly Text[], lines: readonly Line[], ifKept: Text): Sheeted {
+  const table = { columns, rows: lines.map(({ cells, nodeIds, flaw }) => ({ cells, nodeIds, isWrong: flaw !== null })) }
+  const flaws = lines.flatMap(({ atMs, flaw }) => (flaw === null ? [] : [{ atMs: atMs === undefined ? null : atMs - first.moment.atMs, text: flaw }]))
+  const [{ text } = { text: null }] = flaws
+  if (text === null) return { ...kept(ifKept.en, ifKept.zh), table }
+  const steps = flaws.slice(0, REASON_STEPS_MAX).map(({ atMs, text: { en, zh } }) => ({ atMs, text: { en: `${en.replace(/^[a-z](?!\d)/, (letter) => letter.toUpperCase())}.`, zh: `${zh}。` } }))
+  return { ...broken(text.en, text.zh, trace(steps)), table }
+}
