@@ -3,6 +3,7 @@ import type { Picture } from '../../../../../theory'
 import Delays from './Delays.vue'
 import Epochs from './Epochs.vue'
 import Logs from './Logs.vue'
+import Sheet from './Sheet.vue'
 import Waves from './Waves.vue'
 
 /** `topology` and `history` need no entry: every simulated side shows its cluster and its requests. */
@@ -11,4 +12,5 @@ export const PICTURES: Partial<Record<Picture, Component>> = {
   epochs: Epochs,
   logs: Logs,
   messages: Waves,
+  sheet: Sheet,
 }
