@@ -6,7 +6,7 @@ export default {
   'shards.moving': '{count} 个槽位正在迁移。',
   'shards.configuration.spare': '配置组可失去 {canLose} 个成员。',
   'shards.configuration.edge': '配置组不能再失去成员。',
-  'shards.configuration.lost': '配置组未达法定人数：只有锁和槽位表的变更已停止。',
+  'shards.configuration.lost': '配置组未达法定人数，这只影响锁和槽位表的变更。',
   'shards.configuration.unknown': '配置组的状态未知。',
   'shards.configuration.says': '配置组：{groupKey}',
   'shards.waits.configuration': '配置组',

@@ -26,9 +26,11 @@ function membersOf(words: readonly GroupObservation[], otherwise: readonly strin
 
 export function shardTableAt(before: GroupTable, moment: ClusterMoment, { table }: Placement, lagEntries: number): GroupTable {
   const lists = new Map(moment.observations.flatMap(({ nodeId, reachability, groups }) => (reachability === 'ok' ? [[nodeId, groups] as const] : [])))
+  // A recording that begins before its cluster expects nobody.
+  const everybody = [...new Set([...moment.expected.map(({ id }) => id), ...moment.observations.map(({ nodeId }) => nodeId)])]
   const rowFor = (groupId: string, entry: ShardEntry | null): [string, GroupRow] => {
     const wordOf = (nodeId: string): GroupObservation | null => lists.get(nodeId)?.find((word) => word.groupId === groupId) ?? null
-    const ids = membersOf([...lists.keys()].flatMap((id) => wordOf(id) ?? []), entry?.members ?? moment.expected.map(({ id }) => id))
+    const ids = membersOf([...lists.keys()].flatMap((id) => wordOf(id) ?? []), entry?.members ?? everybody)
     const row: GroupRow = { ...(before.rows.get(groupId) ?? blankRow(groupId)), kind: entry === null ? 'meta' : 'shard', isOfShards: true }
     return [groupId, rowOf(row, ids, ids.map(wordOf), moment, lagEntries)]
   }

@@ -35,8 +35,10 @@ test('a group whose members are all stopped is known from the table, and a stopp
 test('a lost configuration group costs locks and changes only', () => {
   const table = { ...SHOP, groups: SHOP.groups.map((each) => entry(each.id, each.slots, ['n3', 'n4', 'n5'])) }
   expect(told(shop({ table, down: ['n1', 'n2'], deciders: ['n1', 'n2', 'n3'] }))).toEqual([
-    'at-risk', 'needs-you', 'Writes go on. Each of 4 groups can lose 1. The configuration group has no quorum: only locks and changes of the table have stopped. n1, n2 are down.', 'quorum-lost@meta',
+    'at-risk', 'needs-you', 'Writes go on. Each of 4 groups can lose 1. The configuration group has no quorum, which costs only locks and changes of the table. n1, n2 are down.', 'quorum-lost@meta',
   ])
+  const recorded = { ...shop({ table, down: ['n1', 'n2'], deciders: ['n1', 'n2', 'n3'] }), expected: [] }
+  expect(derive(recorded, NOW).shards?.configuration.state).toBe('lost')
 })
 
 test('a group that is being founded raises no alarm', () => {
@@ -72,7 +74,7 @@ test('a transaction in doubt is merged over its groups, and holds up a move', ()
 
 test('a stuck saga is an issue, and a failed move and an uneven group inform', () => {
   const saga: SagaBrief = { id: 's1', state: 'turning-back', steps: [], failure: 'mismatch', waitsFor: { key: 'seat' }, forMs: 5_000 }
-  expect(told(shop({ says: { 1: { sagas: [saga] } } }))).toEqual(['quorate', 'watch', `${CALM[2]} Saga s1 waits for the value that its undo expects in seat.`, 'saga-stuck'])
+  expect(told(shop({ says: { 1: { sagas: [saga] } } }))).toEqual(['quorate', 'watch', `${CALM[2]} A saga (s1) waits for the value that its undo expects in seat.`, 'saga-stuck'])
   const failed = shop({ table: growing({ state: 'taken-back', failure: 'no-space' }, 3) })
   expect(told(failed)).toEqual(['quorate', 'well', 'Writes go on. Each of 5 groups can lose 1.', 'move-taken-back', 'group-over-bound'])
   expect(events(shop({ table: growing() }), failed)).toEqual(['The move of 42 slots from group 2 to group 5 was taken back: the disk of the target is full.'])

@@ -68,12 +68,19 @@ const warnings = computed(() => (consequence.value === null ? [] : asking.value?
   ...(consequence.value.after.canLose < 1 ? [t('lab.members.small')] : []),
 ]))
 const losses = shallowRef<Losses | null>(null)
-watch(() => asking.value?.kind, async (kind) => {
-  const result = kind === 'recover' && isSharded.value ? await props.sandbox.losses() : null
-  losses.value = result?.ok ? result.value : null
+/** The console first waits whether the groups elect by themselves. Nobody confirms a loss that is not shown yet. */
+const awaitsLosses = ref(false)
+watch(() => asking.value?.kind === 'recover' && isSharded.value, async (isAsked, _before, onEnd) => {
+  [awaitsLosses.value, losses.value] = [isAsked, null]
+  if (!isAsked) return
+  const ended = new AbortController()
+  onEnd(() => ended.abort())
+  const result = await props.sandbox.losses(ended.signal)
+  if (!ended.signal.aborted) [awaitsLosses.value, losses.value] = [false, result.ok ? result.value : null]
 }, { immediate: true })
 const ofShards = computed(() => {
   const kind = asking.value?.kind ?? ''
+  if (awaitsLosses.value) return [t('shards.members.asking')]
   if (losses.value === null) return isSharded.value && ['transfer', 'remove'].includes(kind) ? [t(`shards.members.${kind}`)] : []
   const { groups, halfDone, hasMore } = losses.value
   return [
@@ -105,7 +112,7 @@ function call(what: Asking): Promise<Result<{ readonly nodeId: string } | null>>
 <template>
   <PlanDialog
     v-if="asking" :title="t(`lab.members.titles.${wording}`, { name: named, cluster })" :text="t(`lab.members.texts.${text}`)" :confirm="t(`lab.members.confirms.${asking.kind}`)"
-    :type-name="asking.kind === 'recover' || critical || risksWrites ? cluster : undefined" :tolerates="tolerates"
+    :type-name="asking.kind === 'recover' || critical || risksWrites ? cluster : undefined" :tolerates="tolerates" :held="awaitsLosses"
     :warnings="risksWrites ? [t('leaderless.givenUp', { name: named }), ...warnings] : [...warnings, ...ofShards]" :run="() => call(asking ?? { kind: 'add' })"
     :failed="t(`lab.members.failed.${asking.kind}`, { name: named })" :done="(changed) => t(`lab.members.done.${doneWording}`, { name: changed ? nameOf(changed.nodeId) : named })" @close="asking = null"
   >

@@ -64,7 +64,7 @@ export function useSandbox(clusterId: string) {
     changeMembers: (change: SandboxMemberChange) => client.call('sandbox.member', { clusterId, change }, { timeoutMs: CREATE_TIMEOUT_MS }),
     transfer: (to: string | null) => client.call('sandbox.transfer', { clusterId, to }),
     recover: (name: string) => client.call('sandbox.recover', { clusterId, name }),
-    losses: () => client.call('shards.losses', { clusterId }),
+    losses: (signal: AbortSignal) => client.call('shards.losses', { clusterId }, { signal }),
     planOptions: (options: ProtocolOptions) => client.call('sandbox.planOptions', { clusterId, options }),
     setOptions: (options: ProtocolOptions) => client.call('sandbox.setOptions', { clusterId, options }),
     remove: (name: string) => client.call('sandbox.delete', { clusterId, name }),

@@ -110,6 +110,7 @@ useCommands(computed(() => {
           </section>
         </div>
         <div v-else class="below">
+          <p v-if="derivation?.shards" class="faint roles">{{ t('shards.roles') }}</p>
           <MemberStrip :sandbox="sandbox" :nodes="nodes" />
           <LiarList v-if="sandbox.mayLie.value && time.isLive" :members="members" :faults="sandbox.faults.value" :busy="sandbox.busy.value" :proven="sandbox.state.value?.proven ?? []" :disabled="notRunning" @lie="sandbox.lie" @trust="sandbox.trust" />
         </div>
@@ -132,4 +133,5 @@ useCommands(computed(() => {
 .forms { display: grid; grid-template-columns: repeat(auto-fit, minmax(240px, 1fr)); gap: var(--space-4); padding: var(--space-3); border-top: 1px solid var(--line); }
 h2 { margin-bottom: var(--space-2); }
 @media (max-width: 700px) { .cockpit { grid-template: 560px 340px 260px / minmax(0, 1fr); flex: none; } .bench { grid-row: auto; } }
+.roles { padding: var(--space-1) var(--space-3); }
 </style>

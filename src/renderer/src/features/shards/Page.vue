@@ -108,5 +108,7 @@ useCommands(() => (cannotPlan.value ? [] : (['add', 'balance'] as const).map((ki
 .long { order: 1; }
 .sought { width: 160px; }
 .stale { opacity: 0.7; }
+/* The tools need the room of the notes. */
+@media (max-width: 1120px) { .page :deep(.head > .faint) { display: none; } }
 @media (max-width: 960px) { .page { grid-template-columns: minmax(0, 1fr); } .drawing { position: static; } }
 </style>

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import type { Glyph } from '../../ui/drawing/glyphs'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 
-const props = defineProps<{ glyphs: readonly Glyph[]; hasLinks: boolean; hasFollows: boolean }>()
+const props = defineProps<{ glyphs: readonly Glyph[]; hasLinks: boolean; hasFollows: boolean; isSharded: boolean }>()
 const { t } = useI18n()
 const shown = computed(() => [...new Set(props.glyphs)].sort())
 </script>
@@ -15,6 +15,7 @@ const shown = computed(() => [...new Set(props.glyphs)].sort())
     <li v-for="glyph of shown" :key="glyph"><svg width="16" height="16" viewBox="-30 -30 60 60"><GlyphShape :glyph="glyph" /></svg>{{ t(`drawing.roles.${glyph}`) }}</li>
     <li v-if="hasLinks"><svg width="34" height="10"><path d="M1 5H15" /><path class="lost" d="M19 5H33" /></svg>{{ t('topology.oneWay') }}</li>
     <li v-if="hasFollows"><svg width="34" height="10"><path class="follows" d="M1 5H33" /></svg>{{ t('topology.follows') }}</li>
+    <li v-if="isSharded">{{ t('shards.roles') }}</li>
   </ul>
 </template>
 

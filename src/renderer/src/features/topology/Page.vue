@@ -126,7 +126,7 @@ useKeys(() => t('topology.title'), () => [
           v-else ref="drawing" :label="t('topology.drawingLabel')" :nodes="nodes" :links="wires" :found="found" :selected-node="selectedNode"
           @select="selectNode" @clear="clear" @menu="actions.aimAtNode" @background-menu="actions.aimAtNothing"
         />
-        <Legend class="legend" :glyphs="glyphs" :has-links="measured" :has-follows="follows.length > 0" />
+        <Legend class="legend" :glyphs="glyphs" :has-links="measured" :has-follows="follows.length > 0" :is-sharded="derivation?.shards !== undefined" />
       </div>
     </ContextMenu>
     <SideColumn v-if="drawerTitle === null" class="side" :cluster-id="clusterId" :observations="moment?.observations ?? []" :name-of="nameOf" @refill="actions.asking.value = { kind: 'refill', nodeId: $event }">

@@ -24,7 +24,7 @@ const chosen = computed(() => props.sagas.find(({ id }) => id === chosenId.value
             <code>{{ saga.id }}</code>
             <Badge :tone="saga.waitsFor !== null && !isSagaOver(saga) ? 'lost' : TONES[saga.state]">{{ t(`transactions.saga.states.${saga.state}`) }}</Badge>
             <span class="keys">{{ saga.steps.flatMap(({ keys }) => keys.slice(0, 1)).join(' → ') }}</span>
-            <small class="tabular">{{ format.span(saga.forMs) }}</small>
+            <small v-if="saga.forMs > 0" class="tabular">{{ format.span(saga.forMs) }}</small>
           </button>
         </li>
       </ul>

@@ -4,6 +4,7 @@ export default {
   shards: {
     group: 'Group {group}', slots: '{n} slot | {n} slots', shape: '{n} group on {nodes} nodes | {n} groups on {nodes} nodes',
     none: 'No table of slots is known at this moment', noneHint: 'Only a cluster that was created with shards has one, and one of its members has to answer.',
+    roles: 'Roles and terms are those of the configuration group. The page Shards shows the other groups.',
     create: {
       shards: 'Shards', counts: 'None | 1 group | {n} groups', noneHint: 'One group holds all keys. It cannot get more groups later.', hint: 'Groups of three members share the keys. You can add groups later.',
       tolerance: 'Each group tolerates the loss of 1', commit: 'Commit', commits: { 'two-phase': 'Two-phase', 'three-phase': 'Three-phase' }, warning: THREE_PHASE_WARNING as string,
@@ -25,7 +26,7 @@ export default {
     },
     members: {
       transfer: 'This changes the leader of the configuration group only.', remove: 'Other nodes take its place in its groups first.',
-      emptied: 'No member of group {group} is left: all keys of its {n} slots are lost.', halfDone: 'Transaction {id} may be half done. Check these keys afterwards: {keys}.', more: 'More transactions may be half done than the members name.',
+      asking: 'The members are being asked what would be lost.', emptied: 'No member of group {group} is left: all keys of its {n} slots are lost.', halfDone: 'Transaction {id} may be half done. Check these keys afterwards: {keys}.', more: 'More transactions may be half done than the members name.',
     },
     move: { title: 'Move slots', hint: 'Slots go from 0 to 1023. Write them as 0-41,300.', wrong: 'These are not slots.', to: 'To', show: 'Show the plan' },
     plan: {
@@ -68,7 +69,7 @@ export default {
           done: 'Committed in group {groups}. | Committed in groups {groups}, all together.', mismatch: 'Not done: {key} does not hold what was expected.', 'limit-reached': 'Not done: {key} has reached a limit.',
           locked: 'Not done: transaction {id} holds one of the keys.', unknown: 'The outcome is not known: it may still commit. {id}',
         },
-        saga: { done: 'Saga {id}: all steps are done.', undone: 'Saga {id} turned back: all steps are undone.', running: 'Saga {id} goes on without this window.', unknown: 'It is not known whether the saga has begun. {id}' },
+        saga: { done: 'All steps are done ({id}).', undone: 'The saga turned back, and all steps are undone ({id}).', running: 'The saga goes on without this window ({id}).', unknown: 'It is not known whether the saga has begun. {id}' },
       },
     },
   },

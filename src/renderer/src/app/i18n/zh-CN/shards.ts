@@ -5,6 +5,7 @@ export default {
   shards: {
     group: '组 {group}', slots: '{n} 个槽位', shape: '{nodes} 个节点上的 {n} 个组',
     none: '此刻没有已知的槽位表', noneHint: '只有创建时启用了分片的集群才有槽位表，并且至少要有一个成员应答。',
+    roles: '角色和任期均指配置组。其他各组见“分片”页面。',
     create: {
       shards: '分片', counts: '不分片 | 1 个组 | {n} 个组', noneHint: '所有键由一个组保存，以后不能再添加组。', hint: '键分布在各个三成员的组中，以后可以添加组。',
       tolerance: '每个组可容忍失去 1 个成员', commit: '提交方式', commits: { 'two-phase': '两阶段', 'three-phase': '三阶段' }, warning: '三阶段提交仅供学习。网络分区期间，一个组可能提交另一个组已中止的事务。',
@@ -23,7 +24,7 @@ export default {
     },
     members: {
       transfer: '此操作只更换配置组的领导者。', remove: '其他节点会先接替它在各组中的位置。',
-      emptied: '组 {group} 已没有任何成员：其 {n} 个槽位中的所有键都会丢失。', halfDone: '事务 {id} 可能只完成了一半。恢复后请检查这些键：{keys}。', more: '可能只完成一半的事务比成员列出的更多。',
+      asking: '正在向成员询问将会丢失什么。', emptied: '组 {group} 已没有任何成员：其 {n} 个槽位中的所有键都会丢失。', halfDone: '事务 {id} 可能只完成了一半。恢复后请检查这些键：{keys}。', more: '可能只完成一半的事务比成员列出的更多。',
     },
     move: { title: '迁移槽位', hint: '槽位从 0 到 1023，写法如 0-41,300。', wrong: '这不是有效的槽位。', to: '迁往', show: '查看计划' },
     plan: {
@@ -66,7 +67,7 @@ export default {
           done: '已在组 {groups} 中提交。', mismatch: '未执行：{key} 的值与期望不符。', 'limit-reached': '未执行：{key} 已达到上限。',
           locked: '未执行：事务 {id} 锁定了其中一个键。', unknown: '结果未知：它仍可能提交。{id}',
         },
-        saga: { done: 'Saga {id}：所有步骤均已完成。', undone: 'Saga {id} 已回退：所有步骤均已撤销。', running: 'Saga {id} 会继续运行，无需此窗口。', unknown: '不知道 Saga 是否已开始。{id}' },
+        saga: { done: '所有步骤均已完成（{id}）。', undone: 'Saga 已回退，所有步骤均已撤销（{id}）。', running: 'Saga 会继续运行，无需此窗口（{id}）。', unknown: '不知道 Saga 是否已开始。{id}' },
       },
     },
   },
