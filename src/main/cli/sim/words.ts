@@ -88,7 +88,7 @@ export function campaignInWords(report: CampaignReport): string {
 /** Returns one line for a campaign of the list, and one line for each seed that violates an invariant. */
 export function nightlyRunInWords({ name, seeds, report }: Omit<NightlyRun, 'shrunk'>): string {
   return [
-    `${name.padEnd(12)}${count(report.seeds)} of ${count(seeds)} seeds in ${seconds(report.wallSeconds)}, ${count(report.violations.length)} violations, hash ${report.hash}`,
+    `${name.padEnd(11)} ${count(report.seeds)} of ${count(seeds)} seeds in ${seconds(report.wallSeconds)}, ${count(report.violations.length)} violations, hash ${report.hash}`,
     ...report.violations.map((each) => `  seed ${each.seed}: ${each.invariant}: ${each.message}`),
   ].join('\n')
 }
