@@ -1,6 +1,6 @@
-// npm run bench -- idle [--after 60] [--seconds 30]: what the app costs with one Raft cluster of 3 nodes and nothing to do, with its
-// window open and hidden. Linux only: it reads /proc. Switches behind a further `--` go to Electron.
-import { spawn } from 'node:child_process'
+// npm run bench -- idle [--only app|shards] [--after 60] [--seconds 30]: what the app costs with one Raft cluster of 3 nodes and nothing to do, with its
+// window open and hidden; and idle-shards.ts, which also takes --rounds. Linux only: it reads /proc. Switches behind a further `--` go to Electron.
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -73,20 +73,17 @@ async function measure(child, afterSeconds, seconds) {
   return { open: open.all, hidden: hidden.all, budget: BUDGET, byProcess: { open: open.byProcess, hidden: hidden.byProcess } }
 }
 
-// Standard output is for the JSON.
-console.log = console.error
-await runStep(async () => {
-  const { values, positionals } = parseArgs({ allowPositionals: true, options: { after: { type: 'string', default: '60' }, seconds: { type: 'string', default: '30' } } })
+async function measureApp({ after = '60', seconds = '30' }, switches) {
   const electron = await prepareDesktop()
   await prepareBuild()
   const screen = await startDisplay()
   // Not in the temporary folder: where that lies in memory, no write is counted.
   const data = mkdtempSync(inRoot('out', 'idle-'))
-  const args = [...(isRoot() ? ['--no-sandbox'] : []), '--inspect=0', '--lang=en-US', ...positionals, inRoot(), '--data', data]
+  const args = [...(isRoot() ? ['--no-sandbox'] : []), '--inspect=0', '--lang=en-US', ...switches, inRoot(), '--data', data]
   const child = spawn(electron.executable, args, { env: { ...process.env, ...desktopEnvironment(electron), DISPLAY: screen.display }, stdio: ['ignore', 'ignore', 'pipe'] })
   const exited = once(child, 'exit')
   try {
-    process.stdout.write(`${JSON.stringify(await measure(child, Number(values.after), Number(values.seconds)), null, 2)}\n`)
+    return await measure(child, Number(after), Number(seconds))
   } finally {
     child.kill('SIGTERM')
     setTimeout(() => child.kill('SIGKILL'), STOP_TIMEOUT_MS).unref()
@@ -94,4 +91,24 @@ await runStep(async () => {
     screen.stop()
     rmSync(data, { recursive: true, force: true })
   }
+}
+
+function measureShards(options) {
+  const args = Object.entries(options).map(([name, value]) => `--${name}=${value}`)
+  const { stdout, status } = spawnSync(process.execPath, [inRoot('scripts', 'bench.mjs'), 'idle-shards', ...args], { stdio: ['ignore', 'pipe', 'inherit'], encoding: 'utf8' })
+  process.exitCode = status ?? 1
+  return { shards: stdout === '' ? 'not measured' : JSON.parse(stdout) }
+}
+
+// Standard output is for the JSON.
+console.log = console.error
+await runStep(async () => {
+  const text = { type: 'string' }
+  const { values: { only, ...options }, positionals } = parseArgs({ allowPositionals: true, options: { only: text, after: text, seconds: text, rounds: text } })
+  if (![undefined, 'app', 'shards'].includes(only)) {
+    console.error('Parts: app, shards')
+    process.exit(2)
+  }
+  const results = { ...(only !== 'shards' && await measureApp(options, positionals)), ...(only !== 'app' && measureShards(options)) }
+  process.stdout.write(`${JSON.stringify(results, null, 2)}\n`)
 })

@@ -2,14 +2,13 @@
  * What three idle members cost together, unasked and while a console polls them, and how soon a leader that hangs or dies in the rest is replaced. Linux only.
  * Options: --protocol raft --seconds 10 --times 5 --after 60 (seconds from the start: a new process costs up to twice as much)
  */
-import fs from 'node:fs'
-import path from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import type { ProtocolName } from '../src/core/machine'
 import type { ProcessCluster } from '../test/integration/support/agent-process'
 import { rounded } from './commit/clients'
 import { failovers, withCluster } from './commit/failovers'
+import { usedBy } from './commit/used'
 
 const POLL_MS = 500
 /** Longer than members wait before they rest. */
@@ -17,19 +16,7 @@ const IDLE_MS = 4_000
 
 const { values } = parseArgs({ options: { protocol: { type: 'string', default: 'raft' }, seconds: { type: 'string', default: '10' }, times: { type: 'string', default: '5' }, after: { type: 'string', default: '60' } } })
 
-function used(cluster: ProcessCluster) {
-  const sum = { cpuNs: 0, wakes: 0, bytes: 0, atMs: performance.now() }
-  for (const { nodeId } of cluster.plan.members) {
-    const folder = `/proc/${cluster.agent(nodeId).child.pid}`
-    sum.bytes += Number(/^write_bytes: (\d+)/m.exec(fs.readFileSync(path.join(folder, 'io'), 'utf8'))?.[1])
-    for (const thread of fs.readdirSync(path.join(folder, 'task'))) {
-      const [cpuNs, , wakes] = fs.readFileSync(path.join(folder, 'task', thread, 'schedstat'), 'utf8').split(' ')
-      sum.cpuNs += Number(cpuNs)
-      sum.wakes += Number(wakes)
-    }
-  }
-  return sum
-}
+const used = (cluster: ProcessCluster) => usedBy(cluster.plan.members.map(({ nodeId }) => cluster.agent(nodeId).child.pid))
 
 async function cost(cluster: ProcessCluster, isPolled: boolean) {
   const before = used(cluster)

@@ -9,13 +9,15 @@ const NOBODY = 65_534
 const FIRST_PORT = 5_432
 const STEP_TIMEOUT_MS = 120_000
 
+export const CREATE_PAIRS = 'create table pairs (key int primary key, value text) with (fillfactor = 50)'
+
 export interface Postgres {
   run(clients: number, seconds: number): Measured
   stop(): void
 }
 
 /** Undefined where it is not installed. It refuses to run as root, so `folder` must be open to another user then. */
-export function startPostgres(folder: string, valueBytes: number, synchronous: 1 | 2): Postgres | undefined {
+export function postgresIn(folder: string) {
   const bin = [...fs.globSync('/usr/lib/postgresql/*/bin'), ...(process.env['PATH'] ?? '').split(path.delimiter)].find((each) => fs.existsSync(path.join(each, 'initdb')))
   if (bin === undefined) return undefined
   const user = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : undefined
@@ -24,16 +26,35 @@ export function startPostgres(folder: string, valueBytes: number, synchronous: 1
   const env = { PGHOST: folder, PGPORT: String(FIRST_PORT), PGUSER: 'bench', PGDATABASE: 'postgres', LANG: 'C' }
   const call = (program: string, ...args: string[]): string => execFileSync(path.join(bin, program), args, { ...user, env, cwd: folder, encoding: 'utf8', stdio: 'pipe', timeout: STEP_TIMEOUT_MS })
   const started: string[] = []
-  const stop = (): void => { for (const name of started) call('pg_ctl', 'stop', '-D', name, '-m', 'immediate') }
-  try {
-    call('initdb', '-D', 'n1', '-U', 'bench', '--no-sync')
-    fs.appendFileSync(path.join(folder, 'n1/postgresql.conf'), `listen_addresses = ''\nunix_socket_directories = '${folder}'\nsynchronous_standby_names = 'ANY ${synchronous} (n2, n3)'\n`)
-    for (const [at, name] of ['n1', 'n2', 'n3'].entries()) {
-      if (at > 0) call('pg_basebackup', '-D', name, '-R', '-c', 'fast')
-      call('pg_ctl', 'start', '-D', name, '-l', `${name}.log`, '-o', `-p ${FIRST_PORT + at} -c cluster_name=${name}`)
+  return {
+    call,
+    create: (name: string, setting: string): void => {
+      call('initdb', '-D', name, '-U', 'bench', '--no-sync')
+      fs.appendFileSync(path.join(folder, name, 'postgresql.conf'), `listen_addresses = ''\nunix_socket_directories = '${folder}'\n${setting}\n`)
+    },
+    /** Returns how a client reaches the server. */
+    start: (name: string) => {
+      const port = FIRST_PORT + started.length
+      call('pg_ctl', 'start', '-D', name, '-l', `${name}.log`, '-o', `-p ${port} -c cluster_name=${name}`)
       started.push(name)
+      return { host: folder, port, user: env.PGUSER, database: env.PGDATABASE }
+    },
+    stop: (): void => { for (const name of started) call('pg_ctl', 'stop', '-D', name, '-m', 'immediate') },
+  }
+}
+
+/** Undefined where it is not installed. */
+export function startPostgres(folder: string, valueBytes: number, synchronous: 1 | 2): Postgres | undefined {
+  const servers = postgresIn(folder)
+  if (servers === undefined) return undefined
+  const { call, create, start, stop } = servers
+  try {
+    create('n1', `synchronous_standby_names = 'ANY ${synchronous} (n2, n3)'`)
+    for (const name of ['n1', 'n2', 'n3']) {
+      if (name !== 'n1') call('pg_basebackup', '-D', name, '-R', '-c', 'fast')
+      start(name)
     }
-    call('psql', '-c', 'create table pairs (key int primary key, value text) with (fillfactor = 50)')
+    call('psql', '-c', CREATE_PAIRS)
   } catch (error) {
     stop()
     throw error

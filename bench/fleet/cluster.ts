@@ -12,17 +12,19 @@ import { atEnd, percentile, startNode, startServers, TIMEOUT_MS, value, type Fig
 const WRITES = { clients: 64, seconds: 3, rounds: 3 } as const
 const LOOK_EVERY_MS = 25
 
-async function startConsole(data: string) {
-  const { stop } = startNode(['out/main/serve.js', '--data', data, '--no-sandbox-cluster'], 'ignore')
+export const buildApp = (): void => void execFileSync(process.execPath, ['scripts/build.mjs'])
+
+export async function startConsole(data: string) {
+  const { child, stop } = startNode(['out/main/serve.js', '--data', data, '--no-sandbox-cluster'], 'ignore')
   const client = await until('the console', TIMEOUT_MS, async () => (await connectToConsole(data)) ?? undefined)
   atEnd(() => client.close())
-  return { client, stop }
+  return { client, child, stop }
 }
 
-const untilView = (client: ConsoleClient, clusterId: string, isReady: (view: ClusterView) => boolean): Promise<unknown> =>
+export const untilView = (client: ConsoleClient, clusterId: string, isReady: (view: ClusterView) => boolean): Promise<unknown> =>
   until('the cluster', TIMEOUT_MS, async () => isReady(value(await client.call('clusters.view', { clusterId }))) || sleep(LOOK_EVERY_MS, false))
 
-const hasLeader = ({ derivation: { leader } }: ClusterView): boolean => 'value' in leader && leader.value !== null
+export const hasLeader = ({ derivation: { leader } }: ClusterView): boolean => 'value' in leader && leader.value !== null
 
 async function writesPerSecond(client: ConsoleClient, clusterId: string): Promise<number> {
   const { nodes, credentialsFile } = value(await client.call('sandbox.state', { clusterId }))
@@ -43,7 +45,7 @@ async function compareWrites(client: ConsoleClient, onHosts: string): Promise<Fi
 }
 
 export async function measureCluster(): Promise<readonly Figure[]> {
-  execFileSync(process.execPath, ['scripts/build.mjs'])
+  buildApp()
   const { folder, config, names, isolated } = startServers(3, 2)
   // Members that share /tmp would speak over socket files, without TLS.
   if (!isolated) throw new Error('The part "cluster" needs namespaces. Run it as root.')

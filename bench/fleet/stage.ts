@@ -39,6 +39,18 @@ export async function judged(measure: () => Promise<readonly Figure[]>): Promise
   })
 }
 
+/** Measures the parts that `only` names, or all of them, and prints their figures. */
+export async function judgeParts(parts: ReadonlyMap<string, () => Promise<readonly Figure[]>>, only: string | undefined): Promise<void> {
+  const asked = only?.split(',') ?? [...parts.keys()]
+  if (!asked.every((name) => parts.has(name))) {
+    say(`Parts: ${[...parts.keys()].join(', ')}`)
+    process.exit(2)
+  }
+  const figures: Figure[] = []
+  for (const [name, measure] of parts) if (asked.includes(name)) figures.push(...await judged(measure))
+  console.log(asJson(figures))
+}
+
 export const asJson = (results: unknown): string => JSON.stringify(results, (_key, each: unknown) => (typeof each === 'number' && !Number.isInteger(each) ? rounded(each) : each), 2)
 
 export function value<Value>(result: Result<Value>): Value {
