@@ -40,7 +40,7 @@ export function sandboxInfo({ clusterId, name, createdAtMs, running, protocol }:
 const nameTaken = (name: string) => fail('name-taken', `A cluster is called ${name} already.`, 'Choose another name.')
 
 /** Starts a cluster; what goes wrong is told by a notice, for nobody waits for the answer. */
-export async function startTelling(clusterId: string, options: Pick<SandboxHandlersOptions, 'sandbox' | 'registry' | 'notices' | 'onEvent' | 'nowMs'>): Promise<void> {
+export async function startTelling(clusterId: string, options: Pick<SandboxHandlersOptions, 'sandbox' | 'registry' | 'notices' | 'onEvent' | 'nowMs'>): ReturnType<Sandbox['start']> {
   const { sandbox, registry, notices, onEvent, nowMs } = options
   const cluster = registry.get(clusterId)?.name ?? clusterId
   const found = sandbox.cluster(clusterId)
@@ -51,6 +51,7 @@ export async function startTelling(clusterId: string, options: Pick<SandboxHandl
     notices.withdraw(id)
     if (!ranAlready) onEvent(consoleEvent('operation-cluster-started', 'event.cluster-started', { atMs: nowMs(), clusterId }, { cluster }))
   } else notices.raise(id, 'warning', 'notice.sandbox-not-started', { cluster, reason: started.error.message })
+  return started
 }
 
 /** Creates it and has it listed; it is not started yet. */
@@ -121,8 +122,11 @@ function lifeHandlers(options: SandboxHandlersOptions): LifeHandlers {
       const created = await createSandboxCluster(wanted, options)
       if (!created.ok) return created
       // Nodes come up while the window already shows them.
-      const started = startTelling(created.value.id, options)
-      if (wanted.shards !== undefined) await started.then(() => untilLed(sandbox.cluster(created.value.id), true))
+      const starting = startTelling(created.value.id, options)
+      if (wanted.shards === undefined) return created
+      const [started, cluster] = [await starting, sandbox.cluster(created.value.id)]
+      if (!started.ok && cluster?.phase === 'stopped') return started
+      await untilLed(cluster, true)
       return created
     },
     'sandbox.attach': async (wanted) => {
