@@ -22,5 +22,5 @@ it('people read why a move waits or was taken back, and programs get the moves t
     moves: [{ ...move, id: 1, state: 'taken-back', failure: 'too-fast' }, { ...move, id: 2, state: 'moving', progress: { copiedBytes: 1, totalBytes: 2, waitsFor: { transaction: '1-7' } } }],
   }
   expect(describeShards('shop', state)).toMatch(/taken back: keys changed faster than they were copied\n.*1 B of 2 B copied; waits for transaction 1-7/)
-  expect(shardsDocument(state)).toEqual({ version: 7, groups: [{ id: 1, members: ['n1'], leaderId: null, slots: ['0-41', '300'], bytes: null }], moves: [expect.objectContaining({ id: 2 })] })
+  expect(shardsDocument(state)).toEqual({ tableVersion: 7, groups: [{ id: 1, members: ['n1'], leaderId: null, slots: ['0-41', '300'], bytes: null }], moves: [expect.objectContaining({ id: 2 })] })
 })

@@ -49,9 +49,9 @@ export function describeShards(name: string, { version, commit, groups, moves }:
   ].join('\n')
 }
 
-/** `version` is that of the table. */
+/** `version` is left to the format, as in every command. */
 export const shardsDocument = ({ version, groups, moves }: ShardsState): object => ({
-  version,
+  tableVersion: version,
   groups: groups.map(({ id, members, leaderId, slots, bytes }) => ({ id, members, leaderId, slots: listOf(slots), bytes })),
   moves: moves.filter(isUnfinished).map(({ id, slots, from, to, state, failure, progress }) =>
     ({ id, slots: listOf(slots), from, to, state, failure, copiedBytes: progress?.copiedBytes ?? null, totalBytes: progress?.totalBytes ?? null, waitsFor: progress?.waitsFor ?? null })),
