@@ -1,6 +1,6 @@
 /** A picture of both halves of every scenario, to be looked at: `npm run e2e -- theory-pictures`. `SCENARIOS=cap,raft` takes only those. */
 import type { Page } from '@playwright/test'
-import { SCENARIOS } from '../../src/theory'
+import { needsProcesses, SCENARIOS } from '../../src/theory'
 import { expect, screenshotPath, test } from './support'
 import { chooseLanguage } from './support/story'
 
@@ -14,14 +14,23 @@ for (const [half, language, colorScheme, width, height] of [['holds', 'zh-CN', '
     await chooseLanguage(page, language)
     await page.emulateMedia({ colorScheme })
     await page.setViewportSize({ width, height })
-    for (const { id, number } of SCENARIOS.filter((each) => wanted?.includes(each.id) ?? true)) {
+    for (const scenario of SCENARIOS.filter((each) => wanted?.includes(each.id) ?? true)) {
+      const { id, number } = scenario
       await page.evaluate((hash) => { location.hash = hash }, `#/theory/${id}?half=${half}`)
       await expect(page.getByRole('heading', { level: 1 })).toHaveText(new RegExp(`^${number}\\. `))
+      if (needsProcesses(scenario)) {
+        await page.keyboard.press('r')
+        await page.locator('main li.done').nth(1).waitFor({ timeout: 60_000 })
+        await picture(page, `running-${half}-${id}`)
+      }
       await judged(page)
       await picture(page, `${half}-${String(number).padStart(2, '0')}-${id}`)
     }
+    await page.evaluate(() => { location.hash = '#/theory/cap?seed=1' })
+    await page.getByRole('heading', { name: /^2\. / }).waitFor()
     await page.keyboard.press('f')
-    await page.keyboard.press('ArrowRight')
+    for (let slide = 0; slide < 5; slide++) await page.keyboard.press('ArrowRight')
+    await judged(page)
     await picture(page, `presenting-${language}`)
     await page.keyboard.press('Escape')
     await page.evaluate(() => { location.hash = '#/theory' })

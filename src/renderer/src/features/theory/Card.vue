@@ -1,8 +1,9 @@
 <script setup lang="ts">
 /** One scenario among the cards: what both halves came to, and how long they take. */
 import { computed } from 'vue'
-import { Play } from 'lucide-vue-next'
+import { Cpu, Play } from 'lucide-vue-next'
 import type { Scenario } from '../../../../theory'
+import { needsProcesses } from '../../../../theory/processes/offer'
 import { IconButton, Spinner } from '../../ui'
 import { isSearch } from './model'
 import OutcomeMark from './OutcomeMark.vue'
@@ -21,6 +22,10 @@ const halves = computed(() => (['holds', 'breaks'] as const).flatMap((half) => {
   const [right, wrong]: readonly [Word, Word] = half === 'holds' ? ['holds', 'shouldHold'] : isSearch(props.scenario) ? ['foundNone', 'foundOne'] : ['breaks', 'shouldBreak']
   return [{ half, mark: verdict.asExpected ? verdict.outcome : 'amiss' as const, text: say(verdict.asExpected ? right : verdict.outcome === 'undecided' ? 'undecided' : wrong), title: say(verdict.sentence) }]
 }))
+const running = computed(() => {
+  const { progress, leftMs } = store
+  return progress ? say('runOf', { n: progress.runs, all: progress.runsMax }) : leftMs === null ? say('running') : say('timeLeft', { n: Math.max(1, Math.ceil(leftMs / 1_000)) })
+})
 const seconds = computed(() => {
   const tookMs = result.value?.tookMs
   return tookMs === undefined ? `≈ ${say('seconds', { n: props.scenario.takesSeconds })}` : say('seconds', { n: Math.max(0.1, tookMs / 1_000).toFixed(1) })
@@ -34,10 +39,10 @@ const seconds = computed(() => {
     <code :title="scenario.formula">{{ scenario.formula }}</code>
     <p>
       <span v-for="{ half, mark, text, title } of halves" :key="half" class="half" :class="mark" :title="title"><OutcomeMark :outcome="mark" :size-px="13" />{{ text }}</span>
-      <span v-if="place === 0" class="running"><Spinner />{{ store.progress ? say('runOf', { n: store.progress.runs, all: store.progress.runsMax }) : say('running') }}</span>
+      <span v-if="place === 0" class="running"><Spinner />{{ running }}</span>
       <span v-else-if="result?.failure !== undefined" class="half amiss" :title="result.failure"><OutcomeMark outcome="amiss" :size-px="13" />{{ say('failed') }}</span>
       <span v-else-if="place > 0 || !result">{{ say(place > 0 ? 'waits' : 'notRunYet') }}</span>
-      <span class="time tabular">{{ seconds }}</span>
+      <span class="time tabular"><Cpu v-if="needsProcesses(scenario)" :size="12" role="img" :aria-label="say('onReal')" />{{ seconds }}</span>
     </p>
     <span class="run"><IconButton size="s" :label="say('runOne', { title: say(scenario.title) })" keys="R" :tabindex="isCurrent ? 0 : -1" @press="store.run([scenario])"><Play :size="13" /></IconButton></span>
   </li>

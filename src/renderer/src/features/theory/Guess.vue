@@ -5,7 +5,7 @@ import { useKeys } from '../../composables'
 import { Button, KeyHint } from '../../ui'
 import { useWords } from './words'
 
-const props = defineProps<{ guess: Scenario['guess'] }>()
+const props = defineProps<{ guess: Scenario['guess']; hasVerdict: boolean }>()
 const emit = defineEmits<{ answer: [option: number | null] }>()
 const { say } = useWords()
 useKeys('', () => props.guess.options.map((_, at) => ({ keys: String(at + 1), text: '', run: () => emit('answer', at) })))
@@ -17,7 +17,7 @@ useKeys('', () => props.guess.options.map((_, at) => ({ keys: String(at + 1), te
     <p>{{ say(guess.question) }}</p>
     <div>
       <button v-for="(option, at) of guess.options" :key="at" type="button" class="option" @click="emit('answer', at)"><KeyHint :keys="String(at + 1)" aria-hidden="true" />{{ say(option) }}</button>
-      <Button class="skip" variant="primary" @press="emit('answer', null)">{{ say('skip') }}</Button>
+      <Button class="skip" variant="primary" @press="emit('answer', null)">{{ say(hasVerdict ? 'skip' : 'skipGuess') }}</Button>
     </div>
   </section>
 </template>

@@ -1,9 +1,10 @@
 <script setup lang="ts">
 /** One scenario: read on the left, watch in the middle, the verdict below. */
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
-import { Dices, GitFork } from 'lucide-vue-next'
+import { Cpu, Dices, GitFork } from 'lucide-vue-next'
 import type { FaultEvent } from '../../../../sim'
 import type { Half, Scenario, Settings, Shared } from '../../../../theory'
+import { canRunOnProcesses, needsProcesses } from '../../../../theory/processes/offer'
 import { sensible, settingsOf } from '../../../../theory/settings'
 import { useKeys } from '../../composables'
 import Transport from '../../composables/simulation/Transport.vue'
@@ -13,6 +14,7 @@ import Explanation from './Explanation.vue'
 import ForkTools from './ForkTools.vue'
 import Guess from './Guess.vue'
 import { halfOf, isSearch, momentOf } from './model'
+import OnProcesses from './OnProcesses.vue'
 import SearchPanel from './SearchPanel.vue'
 import Stage from './Stage.vue'
 import { useFilm } from './useFilm'
@@ -31,6 +33,9 @@ const store = useResults()
 const isVeiled = ref(false)
 const guessed = ref<number | null>(null)
 const isForking = ref(false)
+const wantsProcesses = ref(false)
+const isReal = computed(() => wantsProcesses.value || needsProcesses(props.scenario))
+const canBeReal = computed(() => canRunOnProcesses(props.scenario, props.shared.settings))
 const search = useTemplateRef<{ start: () => Promise<void> }>('search')
 const made = useRun(() => isVeiled.value)
 const { progress, failure, frames, nowMs } = made
@@ -40,7 +45,7 @@ const half = computed(() => halfOf(props.scenario, props.shared.settings))
 
 function ask(): void {
   film.pause()
-  made.ask(props.scenario, { half: half.value ?? 'holds', seed: props.shared.seed, settings: props.shared.settings })
+  if (!needsProcesses(props.scenario)) made.ask(props.scenario, { half: half.value ?? 'holds', seed: props.shared.seed, settings: props.shared.settings })
 }
 function change(given: Settings, seed = props.shared.seed): void {
   const { settings } = sensible(props.scenario, given)
@@ -58,6 +63,7 @@ function unveiled<Values extends unknown[]>(act: (...values: Values) => void): (
 const [play, step, seek] = [unveiled(() => film.play()), unveiled(film.step), unveiled(film.seek)]
 const answer = unveiled((option: number | null) => {
   guessed.value = option
+  if (isReal.value) return
   if (option !== null) film.play(0)
   else if (run.value) film.seek(momentOf(run.value.verdict) ?? run.value.endMs)
 })
@@ -65,6 +71,10 @@ const fork = unveiled((fault: FaultEvent) => {
   isForking.value = false
   film.pause()
   if (run.value) made.fork(run.value, fault)
+})
+const goReal = unveiled(() => {
+  film.pause()
+  wantsProcesses.value = canBeReal.value
 })
 const guessText = computed(() => {
   const { options, answer: right } = props.scenario.guess
@@ -75,6 +85,7 @@ const guessText = computed(() => {
 watch(() => props.shared, ({ id, half: linked }) => {
   isVeiled.value = props.isFresh && (props.slide !== null || !store.seen.has(id))
   guessed.value = null
+  wantsProcesses.value = false
   isForking.value = false
   ask()
   if (linked === 'breaks' && isSearch(props.scenario)) show('breaks')
@@ -89,16 +100,17 @@ watch([run, isVeiled], () => {
   store.seen.add(scenario.id)
   if (ran && forks.length === 0) store.note(scenario.id, ran, verdict)
 })
-useKeys(() => say('title'), () => [
+useKeys(() => say('title'), () => [{ keys: 'B', text: say('otherHalf'), run: unveiled(turn) }])
+useKeys(() => say('title'), () => (isReal.value ? [] : [
   { keys: 'Space', text: say('play'), run: () => (isPlaying.value ? film.pause() : play()) },
   ...(props.slide ? [] : [{ keys: 'ArrowRight', shown: 'ArrowLeft ArrowRight', text: say('step'), run: step }]),
   { keys: 'S', text: say('anotherSeed'), run: anotherSeed },
-  { keys: 'B', text: say('otherHalf'), run: unveiled(turn) },
-])
-useKeys('', () => [
+  ...(canBeReal.value ? [{ keys: 'R', text: say('runOnReal'), run: goReal }] : []),
+]))
+useKeys('', () => (isReal.value ? [] : [
   ...(props.slide ? [] : [{ keys: 'ArrowLeft', text: '', run: film.stepBack }]),
   { keys: 'N', text: '', run: step }, { keys: 'Home', text: '', run: () => seek(0) }, { keys: 'End', text: '', run: () => seek(Infinity) },
-])
+]))
 </script>
 
 <template>
@@ -108,13 +120,20 @@ useKeys('', () => [
       <Assumptions :scenario="scenario" :settings="shared.settings" @change="change" @turn="turn" />
       <small v-if="slide">{{ say('slideKeys') }}</small>
     </div>
-    <div class="right">
+    <div v-if="isReal" class="right">
+      <OnProcesses :key="scenario.id" class="real" :scenario="scenario" :shared="shared" :was-asked="wantsProcesses" @begin="isVeiled = false" @leave="wantsProcesses = false">
+        <p v-if="guessText" class="guessed">{{ guessText }}</p>
+      </OnProcesses>
+      <Guess v-if="isVeiled && slide?.kind !== 'text'" :guess="scenario.guess" :has-verdict="false" @answer="answer" />
+    </div>
+    <div v-else class="right">
       <div class="tools">
         <Transport v-if="run && run.endMs > 0" v-model:speed="speed" class="transport" :frame="track" :is-playing="isPlaying" :speeds="[0.05, 0.2, 1]" @play="play" @pause="film.pause" @step="step" @seek="seek" />
         <div class="more">
           <small class="tabular">{{ say('seed', { n: String(run?.verdict.trial.seed ?? shared.seed) }) }}</small>
           <Button @press="anotherSeed"><template #icon><Dices :size="14" aria-hidden="true" /></template>{{ say('anotherSeed') }}</Button>
           <Button v-if="run?.reels.length" :aria-expanded="isForking" @press="film.pause(); isForking = !isForking"><template #icon><GitFork :size="14" aria-hidden="true" /></template>{{ say('fork') }}</Button>
+          <Button v-if="scenario.real" :disabled="!canBeReal" :title="say(canBeReal ? 'realHint' : 'notOnReal')" @press="goReal"><template #icon><Cpu :size="14" aria-hidden="true" /></template>{{ say('onReal') }}</Button>
         </div>
       </div>
       <ForkTools v-if="run" :run="run" :frames="frames" :now-ms="nowMs" :is-open="isForking" @fork="fork" @undo="ask" />
@@ -123,7 +142,7 @@ useKeys('', () => [
         <LoadingState v-else-if="failure === null" :rows="5" :text="say('working')" />
       </div>
       <Notice v-if="failure !== null" severity="critical">{{ say('broke', { message: failure }) }}</Notice>
-      <Guess v-else-if="isVeiled && slide?.kind !== 'text'" :guess="scenario.guess" @answer="answer" />
+      <Guess v-else-if="isVeiled && slide?.kind !== 'text'" :guess="scenario.guess" has-verdict @answer="answer" />
       <div v-else-if="!isVeiled" class="below">
         <VerdictPanel :verdict="run?.verdict ?? null" :progress="progress" :can-seek="Boolean(run?.endMs)" @seek="seek"><p v-if="guessText" class="guessed">{{ guessText }}</p></VerdictPanel>
         <SearchPanel v-if="isSearch(scenario)" ref="search" :key="scenario.id" class="search" :scenario="scenario" :seed="shared.seed" />
@@ -139,10 +158,11 @@ useKeys('', () => [
 .right > * { flex: none; }
 .text { flex: 1; min-height: 160px; }
 .tools { display: flex; flex-wrap: wrap; gap: var(--space-1) var(--space-3); min-height: 34px; padding: 2px; }
-.transport { flex: 1 1 620px; }
+.transport { flex: 1 1 580px; }
 .transport :deep(.track) { flex-basis: 120px; min-width: 120px; }
 .more { display: flex; align-items: center; gap: var(--space-2); margin-left: auto; }
 .right > .stage { position: relative; flex: 1; min-height: 200px; overflow-y: auto; }
+.right > .real { flex: 1; min-height: 0; }
 .below { display: flex; gap: var(--space-3); max-height: 38%; }
 .below > :first-child { flex: 1; }
 .search { flex: 0 0 28%; }

@@ -1,33 +1,33 @@
 <script setup lang="ts">
 /** All requests of a run in the order of their beginnings, a row for each client. Those during a fault are on a tinted ground. */
 import { computed, useTemplateRef, watch } from 'vue'
-import type { ScriptedOperation } from '../../../../sim'
+import type { Operation } from '../../../../core/checker'
 import type { Finding } from '../../../../theory'
+import type { FaultSeen } from '../../composables/simulation/messages'
 import { clockOf } from '../../composables/simulation/phrases'
 import { plain, valuesOf, verbOf } from './model'
-import type { Film } from './pictures/props'
 import { useWords } from './words'
 
-const props = defineProps<{ film: Film; findings: readonly Finding[]; nowMs: number }>()
+type Request = Operation & { readonly node: string }
+const props = defineProps<{ operations: readonly Request[]; faults: readonly FaultSeen[]; endMs: number; findings: readonly Finding[]; nowMs: number }>()
 const emit = defineEmits<{ seek: [atMs: number]; look: [node: string | null] }>()
 const { say } = useWords()
 const root = useTemplateRef<HTMLElement>('root')
-const operations = computed(() => props.film.operations)
-const clients = computed(() => [...new Set(operations.value.map(({ process }) => process))])
+const clients = computed(() => [...new Set(props.operations.map(({ process }) => process))])
 const marked = computed(() => new Set(props.findings.map(({ reason }) => (reason?.kind === 'history' ? reason.marked : null))))
-const current = computed(() => operations.value.findLastIndex(({ invokedAt }) => (invokedAt ?? 0) <= props.nowMs))
+const current = computed(() => props.operations.findLastIndex(({ invokedAt }) => (invokedAt ?? 0) <= props.nowMs))
 
-function answerOf(operation: ScriptedOperation): string {
+function answerOf(operation: Request): string {
   if (operation.outcome !== 'ok') return say(operation.outcome === 'fail' ? 'refused' : 'noAnswer')
   return operation.f === 'write' ? '✓' : valuesOf(operation).join(', ') || say('nothing')
 }
-const cells = computed(() => operations.value.map((operation) => {
+const cells = computed(() => props.operations.map((operation) => {
   const { f, key, input, invokedAt, node, process } = operation
   return { operation, atMs: invokedAt ?? 0, row: clients.value.indexOf(process) + 1, asked: `${verbOf(operation)} ${plain(key)}${f === 'write' ? `=${plain(input)}` : ''}`, answer: answerOf(operation), node }
 }))
-const isFaulty = (atMs: number): boolean => props.film.frame.faults.some(({ what, fromMs, untilMs }) => what.kind !== 'late' && fromMs <= atMs && atMs < (untilMs ?? Infinity))
+const isFaulty = (atMs: number): boolean => props.faults.some(({ what, fromMs, untilMs }) => what.kind !== 'late' && fromMs <= atMs && atMs < (untilMs ?? Infinity))
 
-watch([current, operations, root], () => {
+watch([current, () => props.operations, root], () => {
   const cell = root.value?.querySelector<HTMLElement>('[aria-current="true"]')
   root.value?.scrollTo({ left: cell ? cell.offsetLeft - root.value.clientWidth * 0.65 : 0 })
 }, { flush: 'post' })
@@ -43,7 +43,7 @@ watch([current, operations, root], () => {
         :aria-current="at === current" :tabindex="at === Math.max(0, current) ? 0 : -1" :title="`${operation.process} · ${node} · ${clockOf(atMs)}`"
         @click="emit('seek', operation.completedAt ?? atMs)" @pointerenter="emit('look', node)" @pointerleave="emit('look', null)" @focus="emit('look', node)" @blur="emit('look', null)"
       >
-        {{ asked }}<span>{{ node }}: {{ (operation.completedAt ?? film.endMs) <= nowMs ? answer : '…' }}</span>
+        {{ asked }}<span>{{ node }}: {{ (operation.completedAt ?? endMs) <= nowMs ? answer : '…' }}</span>
       </button>
     </template>
   </div>

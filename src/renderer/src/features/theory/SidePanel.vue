@@ -18,7 +18,9 @@ const { say } = useWords()
 const MARKS = { kept: 'holds', broken: 'breaks', undecided: 'undecided' } as const
 const selected = ref<string | null>(null)
 const film = computed(() => props.shown.film)
-const picture = computed(() => PICTURES[props.shown.scenario.picture])
+const picture = computed(() => PICTURES[props.shown.side.real ? 'sheet' : props.shown.scenario.picture])
+/** The console's own claims are about its sheet, not about the requests of a load. */
+const operations = computed(() => film.value?.operations ?? (props.shown.scenario.picture === 'sheet' ? [] : props.shown.side.real?.operations ?? []))
 /** A run that breaks may end before the other checkers can say anything. */
 const findings = computed(() => props.shown.findings.filter(({ outcome }, _, all) => outcome !== 'undecided' || !all.some((other) => other.outcome === 'broken')))
 const latest = computed(() => {
@@ -39,7 +41,10 @@ const latest = computed(() => {
       <div v-if="picture && !(film && isVeiled)" class="picture" :class="{ second: film }"><component :is="picture" v-bind="shown" @seek="emit('seek', $event)" /></div>
       <div v-else-if="film && isAlone && !isVeiled" class="picture second events"><EventList shows-clients :events="film.frame.events" :protocol="film.frame.plan.protocol" @seek="emit('seek', $event)" /></div>
     </div>
-    <RequestStrip v-if="!isVeiled && film && film.operations.length > 0" :film="film" :findings="shown.findings" :now-ms="shown.nowMs" @seek="emit('seek', $event)" @look="selected = $event" />
+    <RequestStrip
+      v-if="!isVeiled && operations.length > 0" :operations="operations" :faults="film?.frame.faults ?? []" :end-ms="film?.endMs ?? 0" :findings="shown.findings" :now-ms="shown.nowMs"
+      @seek="emit('seek', $event)" @look="selected = $event"
+    />
   </section>
 </template>
 

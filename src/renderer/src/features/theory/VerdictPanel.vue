@@ -9,7 +9,7 @@ import { drawnRequests } from './model'
 import OutcomeMark from './OutcomeMark.vue'
 import { useWords } from './words'
 
-const props = defineProps<{ verdict: Verdict | null; progress: Pick<Verdict, 'runs' | 'runsMax'> | null; canSeek: boolean }>()
+const props = defineProps<{ verdict: Verdict | null; progress: Pick<Verdict, 'runs' | 'runsMax'> | null; canSeek: boolean; isOld?: boolean }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { say } = useWords()
 const reason = computed(() => props.verdict?.reason)
@@ -17,7 +17,7 @@ const requests = computed(() => (reason.value?.kind === 'history' ? drawnRequest
 </script>
 
 <template>
-  <section class="verdict" :class="progress ? 'old' : verdict?.outcome" :aria-label="say('verdict')" :aria-busy="progress !== null" tabindex="0">
+  <section class="verdict" :class="progress || isOld ? 'old' : verdict?.outcome" :aria-label="say('verdict')" :aria-busy="progress !== null" tabindex="0">
     <p class="sentence" role="status">
       <span class="mark"><Spinner v-if="progress || !verdict" /><OutcomeMark v-else :outcome="verdict.outcome" :size-px="18" /></span>
       <span>{{ verdict ? say(verdict.sentence) : say('working') }} <small v-if="progress && progress.runs > 0">{{ say('runOf', { n: progress.runs, all: progress.runsMax }) }}</small></span>

@@ -2,6 +2,9 @@
 import { defineStore } from 'pinia'
 import { shallowReactive, shallowRef } from 'vue'
 import type { Half, Scenario, Verdict } from '../../../../theory'
+import { needsProcesses } from '../../../../theory/processes/offer'
+import { useConsole } from '../../composables'
+import { runOnProcesses } from './processes'
 import { messageOf, WorkerLine } from './worker-line'
 
 export type Result = Partial<Record<Half, Pick<Verdict, 'outcome' | 'asExpected' | 'sentence'>>> & { readonly tookMs?: number; readonly failure?: string }
@@ -11,21 +14,31 @@ export const stands = (result?: Result): boolean => result?.holds?.asExpected ==
 
 export const useResults = defineStore('theory', () => {
   const line = new WorkerLine()
+  const client = useConsole()
+  let stopped = new AbortController()
   const results = shallowReactive(new Map<string, Result>())
   /** The first one runs. No scenario is in it twice. */
   const queue = shallowRef<readonly Scenario[]>([])
   const progress = shallowRef<Pick<Verdict, 'runs' | 'runsMax'> | null>(null)
+  /** Of the half that runs on real processes. */
+  const leftMs = shallowRef<number | null>(null)
   /** The scenarios whose verdict the reader has seen. */
   const seen = shallowReactive(new Set<string>())
 
   function note(id: string, half: Half, { outcome, asExpected, sentence }: Verdict): void {
     results.set(id, { ...results.get(id), [half]: { outcome, asExpected, sentence } })
   }
+  async function* onProcesses({ id, seed }: Scenario, half: Half): AsyncGenerator<Verdict> {
+    const { verdict, failure } = await runOnProcesses(client, { id, half, seed, settings: {} }, stopped.signal, (state) => { leftMs.value = state.leftMs })
+    leftMs.value = null
+    if (!verdict) throw new Error(failure?.message)
+    yield verdict
+  }
   async function runBothHalves(scenario: Scenario): Promise<void> {
     const beganMs = performance.now()
     results.delete(scenario.id)
     for (const half of ['holds', 'breaks'] as const) {
-      for await (const verdict of line.inquire(scenario, { half })) {
+      for await (const verdict of needsProcesses(scenario) ? onProcesses(scenario, half) : line.inquire(scenario, { half })) {
         progress.value = verdict.isDone ? null : verdict
         if (verdict.isDone) note(scenario.id, half, verdict)
       }
@@ -39,15 +52,19 @@ export const useResults = defineStore('theory', () => {
     }
     line.end()
   }
+  /** Those on real processes come last: they take longest. */
   function run(scenarios: readonly Scenario[]): void {
     const isIdle = queue.value.length === 0
-    queue.value = [...new Set([...queue.value, ...scenarios])]
+    queue.value = [...new Set([...queue.value, ...scenarios.toSorted((one, other) => Number(needsProcesses(one)) - Number(needsProcesses(other)))])]
     if (isIdle) void work()
   }
   function stop(): void {
     line.end()
+    stopped.abort()
+    stopped = new AbortController()
+    leftMs.value = null
     queue.value = []
     progress.value = null
   }
-  return { results, queue, progress, seen, note, run, stop }
+  return { results, queue, progress, leftMs, seen, note, run, stop }
 })

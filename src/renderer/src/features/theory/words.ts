@@ -82,9 +82,19 @@ const WORDS = {
   refused: { en: 'refused', zh: '被拒绝' },
   nothing: { en: 'nothing', zh: '空' },
   slides: { en: 'Previous or next slide', zh: '上一页或下一页' },
-  slideKeys: { en: '← → slides · Space plays · N steps · S another seed · Tab assumptions · Esc ends', zh: '← → 翻页 · 空格 播放 · N 单步 · S 换种子 · Tab 假设 · Esc 结束' },
+  slideKeys: { en: '← → slides · Space plays · N steps · S another seed · R real processes · Tab assumptions · Esc ends', zh: '← → 翻页 · 空格 播放 · N 单步 · S 换种子 · R 真实进程 · Tab 假设 · Esc 结束' },
   endPresenting: { en: 'End the presentation', zh: '结束演示' },
-  onReal: { en: 'On real processes', zh: '在真实进程上运行' },
+  runOnReal: { en: 'Run it on real processes', zh: '在真实进程上运行' },
+  runOrCancel: { en: 'Run it on real processes, or cancel', zh: '在真实进程上运行，或取消' },
+  realHint: { en: 'A cluster starts in a scratch folder on this machine, and is removed afterwards.', zh: '将在本机的临时目录中启动一个集群，结束后自动清除。' },
+  notOnReal: { en: 'Only the simulator can run it with these assumptions.', zh: '这组假设只能在模拟器中运行。' },
+  toSimulation: { en: 'Back to the simulation', zh: '返回模拟' },
+  steps: { en: 'Steps', zh: '步骤' },
+  starting: { en: 'The cluster starts.', zh: '集群正在启动。' },
+  noProcess: { en: 'No process runs yet.', zh: '还没有进程在运行。' },
+  timeLeft: { en: 'about {n} s left', zh: '还剩约 {n} 秒' },
+  skipGuess: { en: 'Skip the guess', zh: '不猜了' },
+  onReal: { en: 'On real processes', zh: '真实进程' },
 } as const satisfies Record<string, Text>
 
 export type Word = keyof typeof WORDS

@@ -1,0 +1,35 @@
+<script setup lang="ts">
+/** The cluster of a run on real processes, as the console shows any cluster. */
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { ClusterMoment } from '../../../../core/observation'
+import { derive, NO_LEADER } from '../../../../core/observe'
+import { useSentence } from '../../composables'
+import MatrixTable from '../../composables/consensus/MatrixTable.vue'
+import { drawingLinks, drawingNodes } from '../../composables/drawing/drawing'
+import { StateMark } from '../../ui'
+import ClusterDrawing from '../../ui/drawing/ClusterDrawing.vue'
+
+const props = defineProps<{ moment: ClusterMoment }>()
+const { t, locale } = useI18n()
+const tell = useSentence()
+const derivation = computed(() => derive(props.moment, props.moment.atMs))
+const nodes = computed(() => drawingNodes(derivation.value.topology.nodes, new Map(), t))
+const links = computed(() => drawingLinks(derivation.value, [], t, locale.value))
+</script>
+
+<template>
+  <div class="live">
+    <p><StateMark bare :state="derivation.state" aria-hidden="true" />{{ tell(derivation.sentence) }}</p>
+    <div class="members"><ClusterDrawing :label="t('simulator.drawing')" :nodes="nodes" :links="links" show-rtt /></div>
+    <MatrixTable :matrix="derivation.matrix" :now-ms="moment.atMs" :no-leader="NO_LEADER" />
+  </div>
+</template>
+
+<style scoped>
+.live { display: flex; flex-direction: column; height: 100%; overflow: auto; }
+.live > * { flex: none; }
+p { display: flex; align-items: center; gap: var(--space-2); min-height: 48px; padding: var(--space-1) var(--space-3); }
+.live > .members { position: relative; flex: 1; min-height: 240px; }
+.members > svg { position: absolute; }
+</style>
