@@ -84,7 +84,7 @@ export function ledger(record: RunRecord, sight: Sight): Sheeted {
     const { sent, received, missing, doubled } = counts
     const loses = sight.linkFaults.some(({ from, to, loss }) => from === ends.from && to === ends.to && loss > 0)
     if (missing > 0) gaps.push(text(`${missing} of ${sent} missing on ${name}`, `${name} 的 ${sent} 条中缺少 ${missing} 条`))
-    const flaw = doubled > 0 ? text(`${ends.to} received ${received} messages where ${ends.from} had sent ${sent}: ${doubled} came twice`, `${ends.from} 发出 ${sent} 条消息，${ends.to} 却收到 ${received} 条：有 ${doubled} 条重复`)
+    const flaw = doubled > 0 ? text(`${ends.to} received ${received} messages where ${ends.from} had sent ${sent}, so ${doubled} came twice`, `${ends.from} 发出 ${sent} 条消息，${ends.to} 却收到 ${received} 条：有 ${doubled} 条重复`)
       : loses === missing > 0 ? null
       : loses ? text(`${name} loses messages, and its ledger shows no gap`, `${name} 在丢消息，账目上却没有缺口`) : text(`${missing} messages are missing on ${name}, which has no fault`, `${name} 没有故障，却缺少 ${missing} 条消息`)
     return { cells: [name, ...[sent, received, missing, doubled].map(String), ...ratesOf(sight, ends)], nodeIds, flaw }

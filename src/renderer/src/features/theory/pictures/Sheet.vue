@@ -52,7 +52,7 @@ const inWords = (cell: string | Text): string => (typeof cell === 'string' ? cel
 .sheet { display: flex; flex: 1; flex-wrap: wrap; min-width: 0; }
 .members { position: relative; flex: 1 1 260px; min-height: 250px; }
 .members > svg { position: absolute; }
-.tables { display: flex; flex: 2 1 420px; flex-direction: column; justify-content: center; gap: var(--space-3); min-width: 0; padding: var(--space-2) var(--space-3); overflow-x: auto; }
+.tables { display: flex; flex: 2 1 auto; flex-direction: column; justify-content: center; gap: var(--space-3); min-width: 0; padding: var(--space-2) var(--space-3); overflow-x: auto; }
 table { width: 100%; border-collapse: collapse; font-size: var(--text-s); }
 th, td { padding: 2px var(--space-2); border-bottom: 1px solid var(--line); font-weight: inherit; text-align: left; }
 thead th { color: var(--text-2); font-weight: var(--weight-medium); vertical-align: bottom; }
