@@ -55,7 +55,20 @@ export const SETTINGS_DEFAULTS: Settings = {
   theme: 'system', language: 'system', retentionDays: 30, pollIntervalMs: 500, notifications: true, resumeSandboxes: true, zones: {}, updatesUrl: '', nodeFile: '', metrics: null,
 }
 
+/** The first flight of one end of a TLS handshake. */
+interface Flight {
+  readonly bytes: number
+  readonly keyShareBytes: number
+}
+
+/** A TLS handshake of the console with itself, with one group for the key exchange. `unsupported`: its runtime lacks the group. */
+export type Handshake = { readonly group: string } & (
+  | { readonly state: 'done'; readonly client: Flight; readonly server: Flight; readonly tookMs: number }
+  | { readonly state: 'unsupported' }
+  | { readonly state: 'failed'; readonly message: string })
+
 export const systemContract = {
+  'system.handshakes': call<readonly Handshake[]>()(v.object({}), []),
   'system.status': call<SystemStatus>()(v.object({}), []),
   'system.dismiss': call<null>()(v.object({ noticeId: v.string() }), []),
   'system.settings': call<Settings>()(v.object({}), []),

@@ -6,6 +6,7 @@ import cap from './scenarios/cap'
 import causalConsistency from './scenarios/causal-consistency'
 import chainReplication from './scenarios/chain-replication'
 import connections from './scenarios/connections'
+import consistentHashing from './scenarios/consistent-hashing'
 import crashFaults from './scenarios/crash-faults'
 import events from './scenarios/events'
 import eventualConsistency from './scenarios/eventual-consistency'
@@ -20,18 +21,23 @@ import orchestration from './scenarios/orchestration'
 import paxos from './scenarios/paxos'
 import pbft from './scenarios/pbft'
 import primaryAndBackups from './scenarios/primary-and-backups'
+import quantum from './scenarios/quantum'
 import quorumReplication from './scenarios/quorum-replication'
 import raft from './scenarios/raft'
 import readYourWrites from './scenarios/read-your-writes'
+import saga from './scenarios/saga'
 import stateMachineReplication from './scenarios/state-machine-replication'
 import strongConsistency from './scenarios/strong-consistency'
 import synchronous from './scenarios/synchronous'
+import threePhaseCommit from './scenarios/three-phase-commit'
+import twoPhaseCommit from './scenarios/two-phase-commit'
 
 /** In the order of the seed. */
 export const SCENARIOS: readonly Scenario[] = [
   fiveSets, nodeLife, connections, messages, events, metrics, healthIssues, orchestration,
   cap, synchronous, asynchronous, crashFaults, byzantineFaults, networkFaults, paxos, raft, stateMachineReplication,
   strongConsistency, eventualConsistency, causalConsistency, readYourWrites, pbft, primaryAndBackups, multiPrimary, chainReplication, quorumReplication,
+  consistentHashing, twoPhaseCommit, threePhaseCommit, saga, quantum,
 ].sort((one, other) => one.number - other.number)
 
 export const scenarioOf = (id: string): Scenario | null => SCENARIOS.find((scenario) => scenario.id === id) ?? null

@@ -2,6 +2,8 @@
 import type { Story } from '../sim'
 import type { Check } from './checks'
 import type { ProcessCheck, ProcessSide } from './processes/plan'
+import type { QuantumSetup } from './quantum/experiments'
+import type { ShardCheck, ShardStory } from './shards/types'
 import type { Text } from './text'
 
 /** In the order of the seed. */
@@ -71,11 +73,27 @@ export interface RealRuns {
   readonly needs?: Settings
 }
 
+/** One plan of the simulation of a sharded cluster. */
+export interface ShardRuns {
+  readonly kind: 'shards'
+  readonly title: Text
+  readonly story: Tunable<ShardStory>
+  readonly checks: readonly ShardCheck[]
+  /** Of the steps of its saga. */
+  readonly names?: readonly Text[]
+}
+
+export interface QuantumRuns {
+  readonly kind: 'quantum'
+  readonly title: Text
+  readonly setup: Tunable<QuantumSetup>
+}
+
 /** What runs. A new kind is a member here and a case in `trial.ts`. */
-export type Runs = (RealRuns & { readonly kind: 'processes' }) | SimulationRuns
+export type Runs = (RealRuns & { readonly kind: 'processes' }) | SimulationRuns | ShardRuns | QuantumRuns
 
 /** The widget that shows the point best, beside the drawing of the cluster. */
-export type Picture = 'sheet' | 'topology' | 'history' | 'messages' | 'delays' | 'epochs' | 'logs'
+export type Picture = 'sheet' | 'topology' | 'history' | 'messages' | 'delays' | 'epochs' | 'logs' | 'ring' | 'commit' | 'saga' | 'quantum'
 
 export type Half = 'holds' | 'breaks'
 

@@ -4,12 +4,20 @@ import { scriptedPlan, type FaultEvent, type SimulationPlan } from '../sim'
 import { invariantsOf, judgeRun, type Check } from './checks'
 import type { Finding, Outcome } from './finding'
 import type { RealSide } from './processes/record'
+import { judgeQuantum } from './quantum/checks'
+import { experiment, type QuantumRecord, type QuantumSetup } from './quantum/experiments'
 import type { Scenario, Search, Settings, Side } from './scenario'
 import { tuned } from './settings'
+import { judgeFilm } from './shards/checks'
+import { filmOf } from './shards/film'
+import type { ShardFilm, ShardStory } from './shards/types'
 import type { Text } from './text'
 
 export interface TrialSide {
   readonly title: Text
+  /** What a run of that kind has recorded. */
+  readonly shards?: ShardFilm
+  readonly quantum?: QuantumRecord
   /** `new Simulation(plan)` gives the same run again, to step through, fork and draw. Absent if the simulator did not run it. */
   readonly plan?: SimulationPlan
   /** Of a side without a plan that can be played all the same. A step goes to the next stop. */
@@ -58,7 +66,18 @@ export function judgePlans(scenario: Scenario, settings: Settings, sides: readon
 
 /** One run of a scenario that needs no real process. */
 export function runTrial(scenario: Scenario, settings: Settings, seed: number): Trial {
-  switch (scenario.runs.kind) {
+  const { runs } = scenario
+  const alone = (side: TrialSide, findings: readonly Finding[]): Trial => ({ seed, outcome: outcomeOf(findings), sides: [side], findings })
+  switch (runs.kind) {
+    case 'shards': {
+      const shards = filmOf(tuned<ShardStory>(runs.story, settings), seed)
+      const stopsMs = [...shards.steps.map(({ atMs }) => atMs), ...shards.requests.map(({ answeredAtMs }) => answeredAtMs)]
+      return alone({ title: runs.title, shards, timeline: { durationMs: shards.durationMs, stopsMs } }, judgeFilm(shards, runs.checks))
+    }
+    case 'quantum': {
+      const quantum = experiment(tuned<QuantumSetup>(runs.setup, settings), seed)
+      return alone({ title: runs.title, quantum }, judgeQuantum(quantum))
+    }
     case 'processes': throw new Error(`The scenario ${scenario.id} needs real processes.`)
     case 'simulation': return judgePlans(scenario, settings, plansOf(scenario, settings, seed))
   }

@@ -58,6 +58,8 @@ export const LAYERS = [
   row('src/main/console/operations', ['src/contract', 'src/core', 'src/main/console/hosts'], true, ['valibot']),
   row('src/main/console/history', ['src/contract', 'src/core', 'src/wire'], true, ['better-sqlite3', 'valibot']),
   row('src/main/console/engines', ['src/contract', 'src/core', 'src/wire', 'src/main/console/time'], true, ['valibot', ...CLIENTS]),
+  // It makes a certificate for its handshakes.
+  row('src/main/console/handshakes', ['src/contract', 'src/runtime/trust'], true),
   // What every HTTP port has.
   row('src/main/listening', [], true),
   row('src/main/console/metrics', ['src/contract', 'src/core', 'src/wire', 'src/main/listening', 'src/main/console/data-directory'], true),

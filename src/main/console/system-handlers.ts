@@ -2,6 +2,7 @@
 import { fail, ok } from '../../core/base'
 import type { systemContract, SystemStatus } from '../../contract/system'
 import type { Handlers } from '../../wire/handlers'
+import { measureHandshakes } from './handshakes'
 import type { Notices, SettingsStore } from './system'
 import type { Topic } from './topic'
 
@@ -17,6 +18,7 @@ const STATUS_EVERY_MS = 30_000
 
 export function systemHandlers({ notices, settings, statuses, status }: SystemHandlersOptions): Handlers<typeof systemContract> {
   return {
+    'system.handshakes': async () => ok(await measureHandshakes()),
     'system.status': () => ok(status()),
     'system.dismiss': ({ noticeId }) => (notices.dismiss(noticeId) ? ok(null) : fail('not-found', 'There is no such notice that could be dismissed.')),
     'system.settings': () => ok(settings.get()),

@@ -74,7 +74,7 @@ export class ShardCluster {
     this.queue.push(quantise(Math.max(atMs, this.nowMs)), 0, null, 0, 0, '', run)
   }
 
-  tell(kind: ShardEvent['kind'], text: string, about?: Pick<ShardEvent, 'group' | 'step'>): void {
+  tell(kind: ShardEvent['kind'], text: string, about?: Omit<ShardEvent, 'kind' | 'atMs' | 'text'>): void {
     this.trace.hash.text(text)
     this.#onEvent?.({ kind, atMs: this.nowMs, text, ...about })
   }

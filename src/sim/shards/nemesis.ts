@@ -29,13 +29,15 @@ export class ShardNemesis {
     const nodes = 'whom' in fault ? this.#nodesOf(fault.whom) : cluster.nodes
     if (nodes.length === 0) return
     const words = shardFaultInWords(fault, nodes.map(({ id }) => id))
-    cluster.tell('fault', words)
+    const group = 'whom' in fault && typeof fault.whom !== 'string' ? cluster.steps.groupOf(fault.whom.group) : null
+    const about = group === null ? {} : { group, fault: { kind: fault.kind, nodes: nodes.map(({ id }) => id) } }
+    cluster.tell('fault', words, about)
     const undo = this.#begin(fault, at, nodes)
     if (undo === null || !('untilMs' in fault)) return
     const endsAtMs = cluster.nowMs + fault.untilMs - fault.atMs
     this.endsAtMs = Math.max(this.endsAtMs, endsAtMs)
     cluster.call(endsAtMs, () => {
-      cluster.tell('healed', `This is over: ${words}`)
+      cluster.tell('healed', `This is over: ${words}`, about)
       undo()
     })
   }

@@ -11,6 +11,8 @@ import type { ShardPlan } from './plan'
 const INBOX_MAX = 4096
 /** Small, so that a run fills several. */
 const SEGMENT_BYTES = 16 * 1024
+/** Of the smallest pages of a move: the largest page must fit into one segment. */
+const PAGES_PER_SEGMENT = 8
 
 export interface Surroundings {
   readonly plan: ShardPlan
@@ -148,7 +150,7 @@ export class ShardNode {
         this.#world.trace.counts.flushes += disk.flushes - flushes
         disk.endTurn()
       })
-    }, undefined, SEGMENT_BYTES)
+    }, undefined, Math.max(SEGMENT_BYTES, PAGES_PER_SEGMENT * plan.pageBytes))
     this.disks.set(group, disk)
     return disk
   }

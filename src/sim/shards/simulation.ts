@@ -97,6 +97,10 @@ export class ShardSimulation {
     }
   }
 
+  isLed(group: number): boolean {
+    return this.#cluster.leaderOf(group) !== null
+  }
+
   /** Returns what every node says of itself right now. */
   moment(): ClusterMoment {
     const { nodes } = this.#cluster

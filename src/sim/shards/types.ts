@@ -1,7 +1,7 @@
 /** What a simulation of a sharded cluster tells. All of it is plain JSON. */
 import type { ShardTable } from '../../core/observation'
 import type { SimulationReport, Violation } from '../types'
-import type { ShardPlan, Step } from './plan'
+import type { ShardFault, ShardPlan, Step } from './plan'
 
 /** One line of the story. */
 export interface ShardEvent {
@@ -10,6 +10,12 @@ export interface ShardEvent {
   readonly text: string
   readonly group?: number
   readonly step?: Step
+  /** The group has ended its part of a transaction so. */
+  readonly outcome?: 'commit' | 'abort'
+  /** What the step locks or changes. */
+  readonly keys?: readonly string[]
+  /** Of a fault that was aimed at `group`. Its `healed` has the same object. */
+  readonly fault?: { readonly kind: ShardFault['kind']; readonly nodes: readonly string[] }
 }
 
 export interface ShardSimulationOptions {

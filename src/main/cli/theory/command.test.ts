@@ -22,6 +22,10 @@ describe('quorate theory', () => {
     expect(await run('run read-your-writes --breaks')).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/✓ It breaks without[^]*✗ read null/) as string })
   })
 
+  it('makes real handshakes for the scenario quantum', async () => {
+    expect(await run('run quantum')).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/X25519MLKEM768 +1\d{3} +1\d{3} +[\d.]+ ms/) as string })
+  })
+
   it('does not call a search that was stopped a success', async () => {
     const stopped = await run('run cap --breaks --json', AbortSignal.abort())
     expect([stopped.exitCode, jsonOf(stopped)]).toMatchObject([1, { runs: 1, asExpected: false }])

@@ -9,6 +9,7 @@ import type { Finish } from '../fault-command'
 import { failed, inForm, printed, type Outcome } from '../outcome'
 import { parseInteger } from '../quantities'
 import { columns } from '../table'
+import { handshakesInWords } from './handshakes'
 
 export interface TheoryEnvironment {
   /** Aborted by Ctrl-C. */
@@ -87,12 +88,13 @@ async function run(id: string, given: Given, environment: TheoryEnvironment): Pr
   if (!ended.ok && ended.error.code !== 'cancelled') return failed(ended.error)
   const { asExpected, isDone, runs, runsMax, sentence, reason } = ended.ok ? ended.value : STOPPED
   const ending = asExpected ? 'as the theory says' : isDone ? 'NOT as the theory says' : 'stopped before the end'
+  const tls = scenario.runs.kind === 'quantum' ? await handshakesInWords() : null
   const text = [
     `${scenario.number}. ${scenario.title.en}`, `   ${scenario.formula}`, '', `${asExpected ? '✓' : '✗'} ${sentence.en}`,
-    ...(reason === null ? [] : ['', ...reasonInWords(reason).map((line) => `  ${line}`)]), '',
+    ...(reason === null ? [] : ['', ...reasonInWords(reason).map((line) => `  ${line}`)]), ...(tls === null ? [] : ['', tls.sentence, tls.table]), '',
     `${half}, seed ${seed.value}, ${runs} ${runs === 1 ? 'run' : 'runs'}${runs < runsMax ? ` of at most ${runsMax}` : ''}: ${ending}`,
   ]
-  return printed(text.join('\n'), asExpected ? EXIT.ok : EXIT.atRisk, { id, half, seed: seed.value, runs, asExpected, sentence: sentence.en })
+  return printed(text.join('\n'), asExpected ? EXIT.ok : EXIT.atRisk, { id, half, seed: seed.value, runs, asExpected, sentence: tls === null ? sentence.en : `${sentence.en} ${tls.sentence}` })
 }
 
 export function theoryCommand(environment: TheoryEnvironment, finish: Finish): Command {

@@ -3,7 +3,7 @@ import { decodeLedgerReply, type LedgerReply, type LedgerRequest, type ShardMach
 import { decodeReply, encodeQuery, type Transaction, type TransactionWrite } from '../../../core/statemachine'
 import type { ShardCluster } from '../cluster'
 import type { Step } from '../plan'
-import type { ShardFigures } from '../types'
+import type { ShardEvent, ShardFigures } from '../types'
 import { keyIn, nameOf, SOURCE, textOf, writtenBy, type Change, type Name } from './contents'
 
 type Outcome = 'commit' | 'abort'
@@ -109,7 +109,8 @@ export class Commits {
     if (rival) this.#fail('Locked Until Resolved', `Group ${group} prepares ${of.id} on keys that ${rival.of.id} holds.`)
     this.#holds.push({ of, group, part, sinceMs: this.#cluster.nowMs })
     of.yes.add(group)
-    this.#step('prepare', group, of, `prepares ${of.id}: it locks ${[...new Set(usedBy(part).map(keyIn))].join(', ')} and says yes`)
+    const keys = [...new Set(usedBy(part).map(keyIn))]
+    this.#step('prepare', group, of, `prepares ${of.id}: it locks ${keys.join(', ')} and says yes`, { keys })
     if (of.yes.size === of.groups.length) this.#cluster.steps.happened('prepared', {})
   }
 
@@ -130,7 +131,7 @@ export class Commits {
     const heldMs = this.#cluster.nowMs - hold.sinceMs
     this.#blockedMsMax = Math.max(this.#blockedMsMax, heldMs)
     if (heldMs > IN_DOUBT_MS) this.#cluster.trace.did('in-doubt')
-    this.#step(group === hold.of.coordinator ? null : 'resolve', group, hold.of, `${outcome}s ${id}, and unlocks its keys`)
+    this.#step(group === hold.of.coordinator ? null : 'resolve', group, hold.of, `${outcome}s ${id}, and unlocks its keys`, { outcome })
     this.#took(hold.of, outcome, `group ${group} has ${outcome === 'commit' ? 'committed' : 'aborted'} it`)
     if (outcome === 'commit' && hold.of.decided === null && this.#cluster.plan.commit === 'two-phase') this.#fail('Atomic', `Group ${group} commits ${id} before its coordinator has decided.`)
     for (const write of hold.part.write) {
@@ -146,8 +147,8 @@ export class Commits {
     if (sides.commit !== undefined && sides.abort !== undefined) this.#fail('Atomic', `Transaction ${id}: ${sides.commit}, and ${sides.abort}.`)
   }
 
-  #step(step: Step | null, group: number, { coordinator, groups }: Followed, text: string): void {
-    this.#cluster.tell('step', `Group ${group} ${text}`, { group, ...(step && { step }) })
+  #step(step: Step | null, group: number, { coordinator, groups }: Followed, text: string, about?: Pick<ShardEvent, 'keys' | 'outcome'>): void {
+    this.#cluster.tell('step', `Group ${group} ${text}`, { group, ...about, ...(step && { step }) })
     if (step) this.#cluster.steps.happened(step, { stepping: group, coordinator, participant: groups.find((each) => each !== coordinator) ?? coordinator })
   }
 

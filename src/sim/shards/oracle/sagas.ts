@@ -57,7 +57,7 @@ export class Sagas {
   /** Tells the step, and begins what waits for it. */
   applied(group: number, request: LedgerRequest, changes: readonly Change[]): void {
     const step = (name: Step, text: string, part: 'coordinator' | 'participant'): void => {
-      this.#cluster.tell('step', `Group ${group} ${text}`, { group, step: name })
+      this.#cluster.tell('step', `Group ${group} ${text}`, { group, step: name, keys: changes.map((change) => keyIn(change.name)) })
       this.#cluster.steps.happened(name, { stepping: group, [part]: group })
     }
     if (request.kind === 'saga-begin' && this.#begun.size < this.#begun.add(request.id).size) step('saga-begin', `logs the beginning of ${request.id}`, 'coordinator')

@@ -1,16 +1,24 @@
 import type { Component } from 'vue'
 import type { Picture } from '../../../../../theory'
+import Commit from './Commit.vue'
 import Delays from './Delays.vue'
 import Epochs from './Epochs.vue'
 import Logs from './Logs.vue'
+import Quantum from './Quantum.vue'
+import Ring from './Ring.vue'
+import Saga from './Saga.vue'
 import Sheet from './Sheet.vue'
 import Waves from './Waves.vue'
 
 /** `topology` and `history` need no entry: every simulated side shows its cluster and its requests. */
 export const PICTURES: Partial<Record<Picture, Component>> = {
+  commit: Commit,
   delays: Delays,
   epochs: Epochs,
   logs: Logs,
   messages: Waves,
+  quantum: Quantum,
+  ring: Ring,
+  saga: Saga,
   sheet: Sheet,
 }

@@ -1,0 +1,33 @@
+<script setup lang="ts">
+/** A saga on its way down and back, beside what readers saw. */
+import { computed } from 'vue'
+import SagaDrawing from '../../../composables/shards/SagaDrawing.vue'
+import { useWords } from '../words'
+import Answers from './Answers.vue'
+import type { PictureProps } from './props'
+import { useShardFilm } from './shard-film'
+
+const props = defineProps<PictureProps>()
+const emit = defineEmits<{ seek: [atMs: number] }>()
+const { say } = useWords()
+const { whole, frames, latest } = useShardFilm(props)
+const names = computed(() => (props.scenario.runs.kind === 'shards' ? props.scenario.runs.names ?? [] : []).map((name) => say(name)))
+const saga = computed(() => {
+  const steps = whole.value.frames.find((frame) => frame.saga)?.saga?.steps.map((step) => ({ ...step, state: 'waiting' as const })) ?? []
+  return frames.value.findLast((frame) => frame.saga)?.saga ?? { state: 'running' as const, steps, failure: null, waitsFor: null }
+})
+</script>
+
+<template>
+  <div class="saga-picture">
+    <SagaDrawing class="drawing" :saga="saga" :names="names" />
+    <Answers :film="whole" :now-ms="nowMs" @seek="emit('seek', $event)" />
+    <p class="faint">{{ latest ? say(latest.text) : '' }}</p>
+  </div>
+</template>
+
+<style scoped>
+.saga-picture { display: flex; flex: 1; flex-wrap: wrap; align-content: center; gap: var(--space-3) var(--space-6); padding: var(--space-3); }
+.drawing { flex: 1.2 1 380px; }
+p { flex: 0 0 100%; min-height: 1.5em; text-align: center; }
+</style>

@@ -1,0 +1,13 @@
+/** The part of a run with shards that has happened by the shown moment. */
+import { computed } from 'vue'
+import { present } from '../../../../../core/base'
+import type { PictureProps } from './props'
+
+export function useShardFilm(props: PictureProps) {
+  const whole = computed(() => present(props.side.shards, 'the side ran with shards'))
+  const frames = computed(() => whole.value.frames.filter(({ atMs }, at) => at === 0 || atMs <= props.nowMs))
+  return {
+    whole, frames, frame: computed(() => present(frames.value.at(-1), 'a film has a frame')),
+    latest: computed(() => whole.value.steps.findLast(({ atMs }) => atMs <= props.nowMs)),
+  }
+}
