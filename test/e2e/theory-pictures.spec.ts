@@ -35,6 +35,10 @@ for (const [half, language, colorScheme, width, height] of [['holds', 'zh-CN', '
     await page.keyboard.press('Escape')
     await page.evaluate(() => { location.hash = '#/theory' })
     await page.getByRole('searchbox').waitFor()
+    if (language === 'en') {
+      await page.getByRole('button', { name: /^Run all/ }).click()
+      await page.getByText('breaks as it must').nth(14).waitFor({ timeout: 120_000 })
+    }
     await picture(page, `cards-${language}`)
     expect(complaints).toEqual([])
   })

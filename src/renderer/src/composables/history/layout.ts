@@ -26,9 +26,9 @@ function arrow(write: Box, read: Box): string {
   return `M${x0},${y0} C${x0},${y0 + leaves * 34} ${x1},${y1 + enters * 34} ${x1},${y1}`
 }
 
-export function layOut(requests: readonly DrawnRequest[], labelOf: (request: DrawnRequest) => string) {
+export function layOut(requests: readonly DrawnRequest[], labelOf: (request: DrawnRequest) => string, lanePx: number = SIZES.lanePx) {
   const clients = [...new Set(requests.map(({ client }) => client))]
-  const yOf = (client: DrawnRequest['client']): number => (clients.indexOf(client) + 0.55) * SIZES.lanePx
+  const yOf = (client: DrawnRequest['client']): number => (clients.indexOf(client) + 0.55) * lanePx
   const boxes = requests.map((request): Box => ({ request, label: labelOf(request), y: yOf(request.client), left: 0, right: 0 }))
   const events = boxes.flatMap((box) => [{ box, side: 'left', atMs: box.request.fromMs }, { box, side: 'right', atMs: box.request.untilMs }] as const)
   let x = 0
@@ -40,7 +40,7 @@ export function layOut(requests: readonly DrawnRequest[], labelOf: (request: Dra
   const stretched = (at: number): number => SIZES.marginPx + at * (widthPx - SIZES.marginPx) / (x + SIZES.gapPx)
   for (const box of boxes) [box.left, box.right] = [stretched(box.left), stretched(box.right)]
   return {
-    widthPx, heightPx: clients.length * SIZES.lanePx + 4, lanes: clients.map((client) => ({ client, y: yOf(client) })), boxes: boxes.map((box) => ({ ...box, x: middle(box) })),
+    widthPx, heightPx: clients.length * lanePx + 6, lanes: clients.map((client) => ({ client, y: yOf(client) })), boxes: boxes.map((box) => ({ ...box, x: middle(box) })),
     /** `step`: the place of the later of its two requests. */
     arrows: boxes.flatMap((read, to) => boxes.flatMap((write, from) => (hasRead(read.request, write.request) ? [{ path: arrow(write, read), step: Math.max(from, to) }] : []))),
   }

@@ -12,8 +12,9 @@ export function inWords({ key, parameters }: Phrase, t: Translate): string {
   return t(key, Object.fromEntries(Object.entries(parameters).map(([name, value]) => [name, typeof value === 'object' ? inWords(value, t) : value])))
 }
 
+const whoever = (which: string): Phrase => ({ key: `simulator.whoever.${which}`, parameters: {} })
 /** A member, or a role that decides who it will be. */
-const named = (node: string): string | Phrase => (node === 'leader' || node === 'follower' ? { key: `simulator.whoever.${node}`, parameters: {} } : node)
+const named = (node: string): string | Phrase => (node === 'leader' || node === 'follower' ? whoever(node) : node)
 const percent = (share: number): number => Math.round(share * 1000) / 10
 
 /** Of one that waits for its moment, also what for. */
@@ -47,7 +48,7 @@ function parametersOf(fault: FaultEvent): Phrase['parameters'] {
     case 'duplication':
     case 'reordering': return { percent: percent(fault.share) }
     case 'clog': return { from: named(fault.from), to: named(fault.to) }
-    case 'late': return { messages: fault.messages?.join(', ') ?? '*', from: fault.from ?? '*', to: fault.to ?? '*', ms: fault.byMs }
+    case 'late': return { messages: fault.messages?.join(', ') ?? whoever('kind'), from: fault.from ?? whoever('member'), to: fault.to ?? whoever('member'), ms: fault.byMs }
     case 'delay': return { factor: Math.round(fault.factor * 10) / 10 }
     case 'drop': return { from: fault.from, to: fault.to, nth: fault.nth }
     case 'clock-jump': return { node: named(fault.node), seconds: Math.round(fault.byMs / 100) / 10 }

@@ -130,10 +130,9 @@ useKeys('', () => (isReal.value ? [] : [
       <div class="tools">
         <Transport v-if="run && run.endMs > 0" v-model:speed="speed" class="transport" :frame="track" :is-playing="isPlaying" :speeds="[0.05, 0.2, 1]" @play="play" @pause="film.pause" @step="step" @seek="seek" />
         <div class="more">
-          <small class="tabular">{{ say('seed', { n: String(run?.verdict.trial.seed ?? shared.seed) }) }}</small>
-          <Button @press="anotherSeed"><template #icon><Dices :size="14" aria-hidden="true" /></template>{{ say('anotherSeed') }}</Button>
-          <Button v-if="run?.reels.length" :aria-expanded="isForking" @press="film.pause(); isForking = !isForking"><template #icon><GitFork :size="14" aria-hidden="true" /></template>{{ say('fork') }}</Button>
-          <Button v-if="scenario.real" :disabled="!canBeReal" :title="say(canBeReal ? 'realHint' : 'notOnReal')" @press="goReal"><template #icon><Cpu :size="14" aria-hidden="true" /></template>{{ say('onReal') }}</Button>
+          <Button size="s" @press="anotherSeed"><template #icon><Dices :size="14" aria-hidden="true" /></template>{{ say('anotherSeed') }}</Button>
+          <Button v-if="run?.reels.length" size="s" :aria-expanded="isForking" @press="film.pause(); isForking = !isForking"><template #icon><GitFork :size="14" aria-hidden="true" /></template>{{ say('fork') }}</Button>
+          <Button v-if="scenario.real" size="s" :disabled="!canBeReal" :title="say(canBeReal ? 'realHint' : 'notOnReal')" @press="goReal"><template #icon><Cpu :size="14" aria-hidden="true" /></template>{{ say('onReal') }}</Button>
         </div>
       </div>
       <ForkTools v-if="run" :run="run" :frames="frames" :now-ms="nowMs" :is-open="isForking" @fork="fork" @undo="ask" />
@@ -158,8 +157,8 @@ useKeys('', () => (isReal.value ? [] : [
 .right > * { flex: none; }
 .text { flex: 1; min-height: 160px; }
 .tools { display: flex; flex-wrap: wrap; gap: var(--space-1) var(--space-3); min-height: 34px; padding: 2px; }
-.transport { flex: 1 1 580px; }
-.transport :deep(.track) { flex-basis: 120px; min-width: 120px; }
+.transport { flex: 1 1 600px; }
+.transport :deep(.track) { flex-basis: 90px; min-width: 90px; }
 .more { display: flex; align-items: center; gap: var(--space-2); margin-left: auto; }
 .right > .stage { position: relative; flex: 1; min-height: 200px; overflow-y: auto; }
 .right > .real { flex: 1; min-height: 0; }

@@ -11,7 +11,7 @@ import type { PictureProps } from './pictures/props'
 import RequestStrip from './RequestStrip.vue'
 import { useWords } from './words'
 
-const props = defineProps<{ shown: PictureProps; isVeiled: boolean; isAlone: boolean }>()
+const props = defineProps<{ shown: PictureProps; isVeiled: boolean; isAlone: boolean; seed: number }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { t } = useI18n()
 const { say } = useWords()
@@ -32,7 +32,7 @@ const latest = computed(() => {
 
 <template>
   <section class="side" :aria-label="say(shown.side.title)">
-    <header><h2>{{ say(shown.side.title) }}</h2><small class="tabular" :title="latest">{{ latest }}</small></header>
+    <header><h2>{{ say(shown.side.title) }}</h2><span v-if="!shown.side.real" class="faint seed">{{ say('seed', { n: String(seed) }) }}</span><small class="tabular" :title="latest">{{ latest }}</small></header>
     <ul v-if="!isVeiled" class="findings">
       <li v-for="({ outcome, label, clause }, at) of findings" :key="at" :class="outcome" :title="say(clause)"><OutcomeMark :outcome="MARKS[outcome]" :size-px="13" />{{ say(label) }}</li>
     </ul>
@@ -52,6 +52,7 @@ const latest = computed(() => {
 .side { --kinds-height: 20px; display: flex; flex-direction: column; min-width: 0; border: 1px solid var(--line); border-radius: var(--radius-l); background: var(--surface-2); overflow: clip; }
 header { display: flex; align-items: baseline; gap: var(--space-3); padding: 6px var(--space-3); border-bottom: 1px solid var(--line); }
 header small { flex: 1; min-width: 0; overflow: hidden; text-align: right; text-overflow: ellipsis; white-space: nowrap; }
+.seed { flex: none; }
 .parts { display: flex; flex: 1; flex-direction: column; }
 .beside { flex-direction: row; }
 .cluster { flex: 2 1 0; min-height: 250px; }

@@ -20,7 +20,7 @@ const sides = computed(() => {
 
 <template>
   <div class="sides">
-    <SidePanel v-for="(shown, at) of sides" :key="`${run.scenario.id} ${at}`" :shown="shown" :is-veiled="isVeiled" :is-alone="sides.length === 1" @seek="emit('seek', $event)" />
+    <SidePanel v-for="(shown, at) of sides" :key="`${run.scenario.id} ${at}`" :shown="shown" :is-veiled="isVeiled" :seed="run.verdict.trial.seed" :is-alone="sides.length === 1" @seek="emit('seek', $event)" />
   </div>
 </template>
 

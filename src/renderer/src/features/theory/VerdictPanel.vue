@@ -23,7 +23,7 @@ const requests = computed(() => (reason.value?.kind === 'history' ? drawnRequest
       <span>{{ verdict ? say(verdict.sentence) : say('working') }} <small v-if="progress && progress.runs > 0">{{ say('runOf', { n: progress.runs, all: progress.runsMax }) }}</small></span>
     </p>
     <slot />
-    <HistoryDrawing v-if="requests.length > 0" class="reason" :requests="requests" :step="null" />
+    <HistoryDrawing v-if="requests.length > 0" class="reason" :requests="requests" :step="null" :lane-px="56" />
     <ol v-else-if="reason?.kind === 'trace'" class="reason" :aria-label="say('reason')">
       <li v-for="({ atMs, text }, at) of reason.steps" :key="at">
         <button v-if="atMs !== null && canSeek" type="button" class="when tabular" :title="say('goThere')" @click="emit('seek', atMs)">{{ clockOf(atMs) }}</button>
@@ -43,7 +43,7 @@ const requests = computed(() => (reason.value?.kind === 'history' ? drawnRequest
 .sentence { display: flex; gap: var(--space-2); font-size: var(--text-l); font-weight: var(--weight-medium); }
 .mark { display: flex; flex: none; align-items: center; width: 18px; height: 1.45em; color: var(--tone); }
 .reason { flex: none; }
-.reason :deep(svg) { max-height: max(140px, 18vh); margin-left: 0; }
+.reason :deep(svg) { margin-left: 22px; }
 ol { margin-left: 26px; color: var(--text-2); }
 li { display: flex; align-items: baseline; gap: var(--space-3); }
 .when { flex: none; min-height: 24px; padding: 0; border: 0; background: none; color: var(--text-3); font-size: var(--text-s); }

@@ -43,7 +43,7 @@ export default {
       'partition-isolate': '{node} is isolated', 'loss': '{percent} % of messages are lost', 'duplication': '{percent} % of messages are doubled', 'reordering': '{percent} % of messages overtake others', 'clog': 'Messages from {from} to {to} wait', 'delay': 'The network is {factor} times slower',
       'drop': 'Message {nth} from {from} to {to} is lost', 'clock-jump': 'The clock of {node} jumps by {seconds} s', 'clock-drift': 'The clock of {node} runs at {rate} times its speed', 'torn-write': '{node} dies in the middle of a write', 'bit-rot': 'A bit turns on the disk of {node}',
       'misdirected-write': 'The disk of {node} writes to the wrong place', 'misdirected-read': 'The disk of {node} reads the wrong place', 'fsync-error': 'A flush of {node} fails', 'disk-full': 'The disk of {node} is full', 'disk-stall': 'The disk of {node} stalls',
-      'lying-disk': 'The disk of {node} says “flushed” and lies', 'disk-loss': '{node} and its disk are lost for good', 'memory-flip': 'A bit flips in the memory of {node}', 'late': 'Messages ({messages}, {from} → {to}) are {ms} ms late',
+      'lying-disk': 'The disk of {node} says “flushed” and lies', 'disk-loss': '{node} and its disk are lost for good', 'memory-flip': 'A bit flips in the memory of {node}', 'late': 'Messages from {from} to {to} are {ms} ms late ({messages})',
       'transfer-leadership': 'Leadership goes to {node}', 'transfer-leadership-any': 'Leadership is handed over', 'change-members': 'Members change: {changes}',
     },
     events: {
@@ -62,7 +62,7 @@ export default {
     },
     epochs: { 'primary-backup': 'configuration {epoch}', chain: 'configuration {epoch}', raft: 'term {epoch}', paxos: 'ballot {epoch}', pbft: 'view {epoch}' },
     roles: { 'follower': 'a follower', 'pre-candidate': 'a candidate for the pre-vote', 'candidate': 'a candidate', 'leader': 'the leader', 'learner': 'a learner', 'primary': 'the primary', 'replica': 'a replica' },
-    whoever: { leader: 'the current leader', follower: 'a follower' },
+    whoever: { leader: 'the current leader', follower: 'a follower', member: 'any member', kind: 'all kinds' },
     ends: { killed: 'it is killed', torn: 'it is killed in the middle of a write', power: 'the power fails', restarted: 'its machine is restarted', down: 'it stays down', storage: 'its storage has failed' },
     'waiting-for': '{fault}, {moment}',
     moments: {

@@ -43,7 +43,7 @@ export default {
       'partition-isolate': '{node} 被隔离', 'loss': '{percent} % 的消息丢失', 'duplication': '{percent} % 的消息重复', 'reordering': '{percent} % 的消息乱序', 'clog': '从 {from} 到 {to} 的消息在等待', 'delay': '网络慢 {factor} 倍',
       'drop': '从 {from} 到 {to} 的第 {nth} 条消息丢失', 'clock-jump': '{node} 的时钟跳动 {seconds} 秒', 'clock-drift': '{node} 的时钟以 {rate} 倍速运行', 'torn-write': '{node} 在写入途中死亡', 'bit-rot': '{node} 的磁盘上有一位翻转',
       'misdirected-write': '{node} 的磁盘写错位置', 'misdirected-read': '{node} 的磁盘读错位置', 'fsync-error': '{node} 的一次刷盘失败', 'disk-full': '{node} 的磁盘已满', 'disk-stall': '{node} 的磁盘停顿',
-      'lying-disk': '{node} 的磁盘谎称“已刷盘”', 'disk-loss': '{node} 连同磁盘永久丢失', 'memory-flip': '{node} 的内存翻转了一个比特', 'late': '消息（{messages}，{from} → {to}）晚到 {ms} 毫秒',
+      'lying-disk': '{node} 的磁盘谎称“已刷盘”', 'disk-loss': '{node} 连同磁盘永久丢失', 'memory-flip': '{node} 的内存翻转了一个比特', 'late': '{from} 发往 {to} 的消息晚到 {ms} 毫秒（{messages}）',
       'transfer-leadership': '领导权移交给 {node}', 'transfer-leadership-any': '移交领导权', 'change-members': '成员变更：{changes}',
     },
     events: {
@@ -62,7 +62,7 @@ export default {
     },
     epochs: { 'primary-backup': '配置 {epoch}', chain: '配置 {epoch}', raft: '任期 {epoch}', paxos: '投票编号 {epoch}', pbft: '视图 {epoch}' },
     roles: { 'follower': '跟随者', 'pre-candidate': '预投票的候选者', 'candidate': '候选者', 'leader': '领导者', 'learner': '学习者', 'primary': '主节点', 'replica': '副本' },
-    whoever: { leader: '当时的领导者', follower: '某个跟随者' },
+    whoever: { leader: '当时的领导者', follower: '某个跟随者', member: '任一节点', kind: '所有类型' },
     ends: { killed: '被强制终止', torn: '在写入途中被强制终止', power: '断电', restarted: '机器重新启动', down: '保持停机', storage: '存储已失效' },
     'waiting-for': '{fault}，{moment}',
     moments: {

@@ -54,11 +54,11 @@ const inWords = (cell: string | Text): string => (typeof cell === 'string' ? cel
 .members > svg { position: absolute; }
 .tables { display: flex; flex: 2 1 auto; flex-direction: column; justify-content: center; gap: var(--space-3); min-width: 0; padding: var(--space-2) var(--space-3); overflow-x: auto; }
 table { width: 100%; border-collapse: collapse; font-size: var(--text-s); }
-th, td { padding: 2px var(--space-2); border-bottom: 1px solid var(--line); font-weight: inherit; text-align: left; }
+th, td { padding: 0 6px; border-bottom: 1px solid var(--line); font-weight: inherit; text-align: left; }
 thead th { color: var(--text-2); font-weight: var(--weight-medium); vertical-align: bottom; }
 tbody tr { cursor: pointer; }
 tbody tr:hover, tr:has([aria-pressed='true']) { background: var(--surface-1); }
-button { min-width: 24px; min-height: 20px; color: inherit; font: inherit; text-align: left; white-space: nowrap; }
+button { min-width: 24px; min-height: 24px; padding: 0; border: 0; background: none; color: inherit; font: inherit; text-align: left; white-space: nowrap; }
 [aria-pressed='true'] { font-weight: var(--weight-medium); text-decoration: underline; }
 .wrong { color: var(--state-risk); }
 </style>

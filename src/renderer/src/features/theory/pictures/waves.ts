@@ -5,7 +5,7 @@ import type { Reel } from '../../../composables/simulation/trials'
 /** Of a long request, the last ones are drawn: they bring the answer. */
 const MESSAGES_MAX = 120
 /** These serve no write. */
-const ASIDE = /^(heartbeat|status|confirm)/
+const ASIDE = /^(heartbeat|have|alive|status|confirm)/
 
 export function wavesOf({ messages: all, endMs }: Reel, { invokedAt, completedAt }: ScriptedOperation) {
   const [askedMs, untilMs] = [invokedAt ?? 0, completedAt ?? endMs]
