@@ -2,21 +2,21 @@
 /** Some requests as a drawing. With `step`, those after that place are left out. */
 import { computed, useId } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { layOut, SIZES, type DrawnRequest } from './layout'
+import { layOut, SIZES, type DrawnRequest, type Room } from './layout'
 
-const props = defineProps<{ requests: readonly DrawnRequest[]; step: number | null; lanePx?: number }>()
+const props = defineProps<{ requests: readonly DrawnRequest[]; step: number | null; room?: Room }>()
 const { t } = useI18n()
 const tip = useId()
 const nameOf = (client: DrawnRequest['client']): string => (typeof client === 'string' ? client : t('probe.client', { n: client }))
 const labelOf = ({ f, key, values, isWrong }: DrawnRequest): string => `${isWrong ? '✗ ' : ''}${f} ${key} ${f === 'put' ? '=' : '→'} ${values.join(', ') || t('probe.nothing')}`
 const noteOf = ({ by, outcome, fromMs }: DrawnRequest): string => [outcome === 'ok' ? by.join(' ') : t(`probe.outcome.${outcome}`), t('probe.seconds', { n: (fromMs / 1_000).toFixed(3) })].filter(Boolean).join(' · ')
-const drawn = computed(() => layOut(props.requests, labelOf, props.lanePx))
+const drawn = computed(() => layOut(props.requests, labelOf, props.room))
 const last = computed(() => props.step ?? props.requests.length)
 </script>
 
 <template>
   <div class="evidence" tabindex="0" role="group" :aria-label="t('probe.drawing')">
-    <svg :viewBox="`0 0 ${drawn.widthPx} ${drawn.heightPx}`" :style="{ minWidth: `${drawn.widthPx * 0.78}px`, maxWidth: `${drawn.widthPx * (lanePx ? 1 : 1.2)}px` }" aria-hidden="true">
+    <svg :viewBox="`0 0 ${drawn.widthPx} ${drawn.heightPx}`" :style="{ minWidth: `${drawn.widthPx * 0.78}px`, maxWidth: `${drawn.widthPx * (room ? 1 : 1.2)}px` }" aria-hidden="true">
       <marker :id="tip" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="6" markerHeight="6" orient="auto"><path d="M0,0 8,4 0,8" /></marker>
       <g v-for="{ client, y } of drawn.lanes" :key="client">
         <text class="client" x="4" :y="y">{{ nameOf(client) }}</text>

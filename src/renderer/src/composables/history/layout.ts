@@ -6,6 +6,8 @@ export type DrawnRequest = Omit<ProbeRequest, 'client' | 'f'> & { readonly clien
 
 export const SIZES = { marginPx: 84, lanePx: 84, boxPx: 30, gapPx: 26, characterPx: 7.4, widthPxMin: 660 } as const
 
+export type Room = Readonly<Record<'lanePx' | 'widthPxMin', number>>
+
 export interface Box {
   readonly request: DrawnRequest
   readonly label: string
@@ -26,7 +28,7 @@ function arrow(write: Box, read: Box): string {
   return `M${x0},${y0} C${x0},${y0 + leaves * 34} ${x1},${y1 + enters * 34} ${x1},${y1}`
 }
 
-export function layOut(requests: readonly DrawnRequest[], labelOf: (request: DrawnRequest) => string, lanePx: number = SIZES.lanePx) {
+export function layOut(requests: readonly DrawnRequest[], labelOf: (request: DrawnRequest) => string, { lanePx, widthPxMin }: Room = SIZES) {
   const clients = [...new Set(requests.map(({ client }) => client))]
   const yOf = (client: DrawnRequest['client']): number => (clients.indexOf(client) + 0.55) * lanePx
   const boxes = requests.map((request): Box => ({ request, label: labelOf(request), y: yOf(request.client), left: 0, right: 0 }))
@@ -36,7 +38,7 @@ export function layOut(requests: readonly DrawnRequest[], labelOf: (request: Dra
     x = Math.max(x + SIZES.gapPx, side === 'right' ? box.left + (box.label.length + 4) * SIZES.characterPx : 0)
     box[side] = x
   }
-  const widthPx = Math.max(SIZES.widthPxMin, SIZES.marginPx + x + SIZES.gapPx)
+  const widthPx = Math.max(widthPxMin, SIZES.marginPx + x + SIZES.gapPx)
   const stretched = (at: number): number => SIZES.marginPx + at * (widthPx - SIZES.marginPx) / (x + SIZES.gapPx)
   for (const box of boxes) [box.left, box.right] = [stretched(box.left), stretched(box.right)]
   return {

@@ -23,7 +23,7 @@ const requests = computed(() => (reason.value?.kind === 'history' ? drawnRequest
       <span>{{ verdict ? say(verdict.sentence) : say('working') }} <small v-if="progress && progress.runs > 0">{{ say('runOf', { n: progress.runs, all: progress.runsMax }) }}</small></span>
     </p>
     <slot />
-    <HistoryDrawing v-if="requests.length > 0" class="reason" :requests="requests" :step="null" :lane-px="56" />
+    <HistoryDrawing v-if="requests.length > 0" class="reason" :requests="requests" :step="null" :room="{ lanePx: 56, widthPxMin: 460 }" />
     <ol v-else-if="reason?.kind === 'trace'" class="reason" :aria-label="say('reason')">
       <li v-for="({ atMs, text }, at) of reason.steps" :key="at">
         <button v-if="atMs !== null && canSeek" type="button" class="when tabular" :title="say('goThere')" @click="emit('seek', atMs)">{{ clockOf(atMs) }}</button>
