@@ -10,6 +10,7 @@ import type { KnownMember } from './membership'
 import type { TlsMaterial } from './pem'
 import type { Tunnel, Tunnels } from './ports'
 import type { Trouble } from './trouble'
+import type { Trail } from './went-back'
 
 /** What the console knows of an observation, and the member that answers does not. */
 export type About = Pick<NodeObservation, 'clusterId' | 'nodeId' | 'name' | 'atMs' | 'source'>
@@ -31,6 +32,8 @@ export interface Answer {
   readonly label?: string
   /** `members` are only those that it could name so far. Nobody is dropped on that word. */
   readonly namesSome?: true
+  /** If the engine has no id for a cluster. Left out while the member cannot tell what it holds. */
+  readonly trail?: Trail
   readonly said: Omit<NodeObservation, keyof About>
 }
 export type AskOutcome = { readonly ok: true; readonly answer: Answer } | { readonly ok: false; readonly trouble: Trouble }

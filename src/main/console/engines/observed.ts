@@ -10,6 +10,7 @@ import type { Tunnels } from './ports'
 import { connectMember } from './through'
 import { notVouched, trouble, type Trouble } from './trouble'
 import { afterVouching, isVouched, provesMembers } from './vouched'
+import { Trails } from './went-back'
 
 export interface ObservedClusterOptions {
   readonly clusterId: string
@@ -36,11 +37,13 @@ export class ObservedCluster {
   readonly #named = new Map<string, Pick<Answer, 'members' | 'hints' | 'moreToTell' | 'label'>>()
   /** When each hint was last followed. */
   readonly #hintTriedAtMs = new Map<string, number>()
+  readonly #trails: Trails
   #membership: Membership
   #closed = false
 
   constructor(options: ObservedClusterOptions) {
     this.#options = options
+    this.#trails = new Trails(options.engine.id)
     this.#membership = options.membership ?? newMembership(options.target.endpoints)
   }
 
@@ -76,7 +79,10 @@ export class ObservedCluster {
     this.#forgetUnused(targets)
     const told = await Promise.all(targets.map((target) => this.#observe(target)))
     const byNode = new Map(told.map((observation) => [observation.nodeId, observation]))
-    return this.expected.map((member) => byNode.get(member.id)).filter((each) => each !== undefined)
+    const observations = this.expected.map((member) => byNode.get(member.id)).filter((each) => each !== undefined)
+    const answering = observations.filter(({ reachability }) => reachability === 'ok')
+    this.#trails.judge(answering.map(({ nodeId: id, name, groups }) => ({ id, name, leads: groups.some(({ leaderId }) => leaderId === id) })), this.#options.nowMs())
+    return observations
   }
 
   /** Rounds until all members were asked that others tell of. Who was asked already is asked again, so that all words are of one time. */
@@ -158,7 +164,7 @@ export class ObservedCluster {
       source: { endpoint: target.endpoint, path: this.#options.tunnels === null ? 'direct' : 'ssh' },
     }
     if (!outcome.ok) return silentObservation(about, outcome.trouble.reachability, `${outcome.trouble.message} ${outcome.trouble.hint}`)
-    const { clusterId, memberId, said, vouchesFor, ...told } = outcome.answer
+    const { clusterId, memberId, said, vouchesFor, trail, ...told } = outcome.answer
     const own = this.#membership.engineClusterId
     if (own !== null && clusterId !== null && own !== clusterId) {
       return silentObservation(about, 'unknown',
@@ -179,7 +185,9 @@ export class ObservedCluster {
         `${target.endpoint} answers as another member (${memberId}). Its advertised address may be wrong, or a proxy stands before it.`)
     }
     const name = this.#membership.members.find((member) => member.id === memberId)?.name ?? ''
-    return { ...said, ...about, nodeId: memberId, name: name === '' ? memberId : name }
+    if (trail !== undefined) this.#trails.heard(memberId, trail, about.atMs)
+    const wentBack = this.#trails.readingAt(about.atMs)
+    return { ...said, ...about, nodeId: memberId, name: name === '' ? memberId : name, ...(wentBack && { readings: [...(said.readings ?? []), wentBack] }) }
   }
 
   #keep(next: Membership): void {
@@ -187,6 +195,7 @@ export class ObservedCluster {
     this.#membership = next
     const ids = new Set(this.expected.map((member) => member.id))
     for (const known of [this.#latest, this.#named]) for (const id of known.keys()) if (!ids.has(id)) known.delete(id)
+    this.#trails.keepOnly(ids)
     if (!this.#closed) this.#options.onMembership?.(next)
   }
 

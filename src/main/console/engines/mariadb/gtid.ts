@@ -22,11 +22,12 @@ export function gtidsOf(text: string): Gtids {
   return gtids.length < written.length || gtids.length > DOMAINS_MAX ? NOT_REPORTED : gtids.sort((one, other) => Number(one.domain) - Number(other.domain))
 }
 
+export const countsOf = (gtids: readonly Gtid[]): Record<string, bigint> => Object.fromEntries(gtids.map(({ domain, sequence }) => [domain, sequence]))
+export const labelOf = (gtids: readonly Gtid[]): string => gtids.map(({ domain, writer, sequence }) => `${domain}-${writer}-${sequence}`).join(',')
+
 export function positionOf(gtids: Gtids): Measured<Position> {
   if (isUnknown(gtids)) return gtids
-  const counts = Object.fromEntries(gtids.map(({ domain, sequence }) => [domain, sequence]))
-  const label = gtids.map(({ domain, writer, sequence }) => `${domain}-${writer}-${sequence}`).join(',')
-  return { unit: 'entries', lineage: 'gtid', value: gtids.reduce((sum, { sequence }) => sum + sequence, 0n), ...(gtids.length > 0 && { streams: { counts, label } }) }
+  return { unit: 'entries', lineage: 'gtid', value: gtids.reduce((sum, { sequence }) => sum + sequence, 0n), ...(gtids.length > 0 && { streams: { counts: countsOf(gtids), label: labelOf(gtids) } }) }
 }
 
 const WRITERS_SHOWN_MAX = 4

@@ -1,7 +1,9 @@
 import * as v from 'valibot'
 import { expect, test } from 'vitest'
+import { played } from '../played.fixture'
 import { endpointNamed, replicasSchema, replicationSchema, sourcesSchema } from './answers'
 import { CONNECTING, PRIMARY, REPLICA, REPLICAS, roundAt, seen, SOURCE, SQL_FAILED } from './answers.fixture'
+import { MARIADB } from './description'
 import { replicationAnswer } from './replication'
 
 type Told = Readonly<Record<string, string | null>>
@@ -84,4 +86,16 @@ test('a clock that is an hour off, and a position that is none', () => {
   const round = roundAt(1, String)
   expect(seen(answer(PRIMARY, [], [], { ...round, clock: { ...round.clock, value: round.clock.value + 3_600 } })).codes).toEqual(['clock-offset'])
   expect(primary({ gtid_binlog_pos: '0-1-7,1-1' }).said.groups[0]).toMatchObject({ fence: UNKNOWN, log: { committed: UNKNOWN } })
+})
+
+test('wiped servers are noticed; the promotion of a replica that lags and has an old log of its own is not taken for that', async () => {
+  const look = played(MARIADB, 'db1:3306', 'db2:3306')
+  const twice = async (answers: Parameters<typeof look>[0]) => {
+    await look(answers)
+    return (await look(answers)).told.filter((text) => text.includes('went back'))
+  }
+  await twice({ 'db1:3306': () => primary({ gtid_binlog_pos: '0-1-90' }), 'db2:3306': () => replica(2, {}, { gtid_binlog_pos: '0-2-3' }) })
+  expect(await twice({ 'db2:3306': () => replica(2, null, { read_only: 'OFF', gtid_binlog_pos: '0-2-3' }) })).toEqual([])
+  expect(await twice({ 'db1:3306': () => primary({ gtid_binlog_pos: '0-1-2' }), 'db2:3306': () => replica(2, {}, { gtid_binlog_pos: '', gtid_slave_pos: '0-1-2' }) }))
+    .toEqual([expect.stringContaining('db1 went back (GTID 0-1-90 → GTID 0-1-2)')])
 })

@@ -1,13 +1,14 @@
 /** From the answers of a primary or a replica to its observation. A member's id is its server id. Pure. */
 import type * as v from 'valibot'
-import { knownOr, type GroupObservation, type PeerObservation, type Reading } from '../../../../core/observation'
+import { isUnknown, knownOr, type GroupObservation, type PeerObservation, type Reading } from '../../../../core/observation'
 import type { Answer } from '../engine'
 import { MEMBERS_MAX } from '../limits'
 import { memberAt, type KnownMember } from '../membership'
 import { lagWith, logWith, NOT_REPORTED } from '../said'
 import { splitEndpoint } from '../transport'
+import type { Trail } from '../went-back'
 import { endpointNamed, nameAt, type replicasSchema, type replicationSchema, type sourcesSchema } from './answers'
-import { gtidsOf, positionOf, writerOf } from './gtid'
+import { countsOf, gtidsOf, labelOf, positionOf, writerOf } from './gtid'
 import { saidOf, versionOf, type Round } from './server'
 
 /** A primary that waits this long for a semi-synchronous replica is meant never to go on without one. */
@@ -69,6 +70,14 @@ function groupOf(answers: Replication, known: readonly KnownMember[]): GroupObse
   }
 }
 
+/** For each domain the furthest that the server has logged or applied. Which of the two moves depends on its role. */
+function trailOf({ gtid_binlog_pos, gtid_slave_pos }: Replication['server']): { readonly trail?: Trail } {
+  const [logged, applied] = [gtidsOf(gtid_binlog_pos), gtidsOf(gtid_slave_pos)]
+  if (isUnknown(logged) || isUnknown(applied)) return {}
+  const furthest = [...new Map([...logged, ...applied].sort((one, other) => Number(one.sequence - other.sequence)).map((each) => [each.domain, each])).values()]
+  return { trail: { counts: countsOf(furthest), label: `GTID ${labelOf(furthest) || "''"}` } }
+}
+
 function threadReadings(source: Source, name: string, sourceId: string | undefined): Reading[] {
   const { Connection_name: channel, Slave_IO_Running: io, Slave_SQL_Running: sql, Last_IO_Error: ioError, Last_SQL_Error: sqlError } = source
   const subject = channel === '' ? name : `${name} (${channel})`
@@ -99,7 +108,7 @@ export function replicationAnswer(answers: Replication, round: Round): Answer {
   const isAsynchronous = group.role === 'primary' && server.rpl_semi_sync_master_enabled && !server.rpl_semi_sync_master_status
   const first = sources.slice(0, 1)
   return {
-    clusterId: 'replication', memberId: server.server_id,
+    clusterId: 'replication', memberId: server.server_id, ...trailOf(server),
     members: [
       { id: server.server_id, name, addresses: [], voter: true },
       // Master_Server_Id stays that of the last server that was reached, also after CHANGE MASTER.

@@ -1,5 +1,6 @@
 /** The alerts for MariaDB that no rule of Quorate covers already. MariaDB publishes none; the mixin of its exporter has some. */
 import type { EngineRule } from '../../../../contract/engines'
+import { wentBackRule } from '../went-back'
 
 const MIXIN = 'Prometheus, mysqld_exporter/mysqld-mixin'
 const OWN = 'Quorate'
@@ -214,4 +215,4 @@ export const RULES: readonly EngineRule[] = [{
       advice: '提供每个成员的地址，或将 wsrep_node_incoming_address 设为其主机和端口。',
     },
   },
-}]
+}, wentBackRule('mariadb')]

@@ -1,5 +1,6 @@
 /** The alerts for Redis that no rule of Quorate covers already. Redis itself publishes no thresholds; its exporter for Prometheus does. */
 import type { EngineRule } from '../../../../contract/engines'
+import { wentBackRule } from '../went-back'
 
 const MIXIN = 'redis_exporter, contrib/redis-mixin'
 const OWN = 'Quorate'
@@ -271,4 +272,4 @@ export const RULES: readonly EngineRule[] = [{
       advice: '在这些成员上分别运行该命令。',
     },
   },
-}]
+}, wentBackRule('redis')]

@@ -6,7 +6,7 @@ import { canonical, endpointId, memberAt, type KnownMember } from '../membership
 import { logWith, NOT_REPORTED } from '../said'
 import { trouble, TroubleError } from '../trouble'
 import { addressOf, amountOf, counterOf, ID, picked, required, type Fields } from './fields'
-import { claimOf, epochOf, isLinked, isPrimary, replicasOf, replicationOf, saidBy, versionOf, type Asked } from './server'
+import { claimOf, epochOf, isLinked, isPrimary, replicasOf, replicationOf, saidBy, trailOf, versionOf, type Asked } from './server'
 
 const [DATA, SENTINELS] = ['data', 'sentinels']
 const ID_CHARACTERS = 12
@@ -74,7 +74,7 @@ export function answerOfServer(asked: Asked, { master, hasSentinels, hellos, new
   const vouchesFor = [...(source === null ? [] : [source]), ...replicasOf(info).map(({ address }) => address)]
   return {
     clusterId: clusterIdOf(master), memberId: self.id, members, ...(isWatched && { label: `Redis ${versionOf(info)} with Sentinel` }),
-    vouchesFor, hints: [...vouchesFor, ...hellos.map(({ primary }) => primary)],
+    ...trailOf(info), vouchesFor, hints: [...vouchesFor, ...hellos.map(({ primary }) => primary)],
     said: saidBy(asked, { readings, groups: [{
       ...group, groupId: DATA, kind: 'data', failover: isWatched ? 'automatic' : 'manual',
       fence: epochs.length === 0 ? NOT_REPORTED : { kind: 'redis-epoch', value: epochs.reduce((one, other) => (one > other ? one : other)) },

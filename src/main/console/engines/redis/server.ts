@@ -4,6 +4,7 @@ import type { Answer } from '../engine'
 import { MEMBERS_MAX } from '../limits'
 import { memberAt, type KnownMember } from '../membership'
 import { clockOffsetMs, lagWith, logWith, NOT_REPORTED, saidWith, type Timed } from '../said'
+import type { Trail } from '../went-back'
 import { addressOf, amountOf, counterOf, fieldsOf, ID, picked, required, type Fields } from './fields'
 
 /** What every answer is made from. */
@@ -99,6 +100,21 @@ function waitsFor({ info, replicasToWrite }: Asked, peers: readonly PeerObservat
   if (isUnknown(good)) return {}
   const heard = peers.filter(({ flow }) => flow === 'online').sort((one, other) => knownOr(one.lag.silentForMs, 0) - knownOr(other.lag.silentForMs, 0))
   return { waitsFor: { count: knownOr(replicasToWrite, 1), among: heard.slice(0, good).map(({ id }) => id).sort() } }
+}
+
+/**
+ * A failover keeps the last replication id as the second one. A restart may lose both and still load the data, so a new id counts as a break only
+ * if more than half of the keys that do not expire are gone with it.
+ */
+export function trailOf(info: Fields): { readonly trail?: Trail } {
+  if (['loading', 'async_loading', 'master_sync_in_progress'].some((name) => info.get(name) === '1')) return {}
+  let keys = 0n
+  for (const [name, text] of info) {
+    const [, all = 0, expiring = 0] = (name.startsWith('db') ? /^keys=(\d{1,19}),expires=(\d{1,19})/.exec(text) : null) ?? []
+    keys += BigInt(all) - BigInt(expiring)
+  }
+  const id = required(info, 'master_replid', ID)
+  return { trail: { counts: { [info.get('master_replid2') ?? id]: 0n, [id]: 0n, keys }, continuedBy: { [id]: 0n, keys: (keys + 1n) / 2n }, label: `replid=${id.slice(0, 8)} keys=${keys}` } }
 }
 
 export const isPrimary = (info: Fields): boolean => required(info, 'role', /^(master|slave)$/) === 'master'

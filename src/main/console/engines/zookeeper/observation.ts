@@ -103,7 +103,9 @@ export function answerOf(asked: Asked, told: Told): Answer {
       ...(status.mode === 'leader' && followers !== undefined && { syncedFollowers: followers }),
     },
   })
+  const zxid = (status.epoch << 32n) + status.counter
+  const trail = { counts: { zxid }, label: `zxid 0x${zxid.toString(16)}` }
   // A server that was started without its ensemble is a cluster of its own.
-  if (configuration === null) return { clusterId: `standalone at ${asked.endpoint}`, memberId, members: [{ id: memberId, name: memberId, voter: true, addresses: [asked.endpoint] }], said }
-  return { clusterId: CLUSTER_ID, memberId, ...whereOthersAre(asked, configuration), said }
+  if (configuration === null) return { clusterId: `standalone at ${asked.endpoint}`, memberId, members: [{ id: memberId, name: memberId, voter: true, addresses: [asked.endpoint] }], trail, said }
+  return { clusterId: CLUSTER_ID, memberId, ...whereOthersAre(asked, configuration), trail, said }
 }

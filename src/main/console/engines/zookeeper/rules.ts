@@ -1,5 +1,6 @@
 /** The example alerts of ZooKeeper's Monitor Guide that no rule of Quorate covers already. Limits that healthy ensembles often pass only inform. */
 import type { EngineRule } from '../../../../contract/engines'
+import { wentBackRule } from '../went-back'
 
 const PUBLISHED = { pendingForMs: 60_000, source: 'ZooKeeper, Monitor Guide' }
 
@@ -159,4 +160,4 @@ export const RULES: readonly EngineRule[] = [{
       cause: '配置中含有 group 和 weight 行。', advice: '不要依赖余量。请按各组的权重计算。',
     },
   },
-}]
+}, wentBackRule('zookeeper')]
