@@ -1,7 +1,7 @@
 /** Clusters that others run: which engines there are, and how their members are reached. */
 import * as v from 'valibot'
 import type { EngineRuleCode, NodeObservation } from '../core/observation'
-import type { EngineLimit } from '../core/observe'
+import type { EngineLimit, Sentence } from '../core/observe'
 import type { ClusterInfo } from './clusters'
 import { call } from './define'
 import { clusterId, clusterName, nodeId } from './fields'
@@ -120,6 +120,8 @@ export interface ProbeStep {
   /** What kind of failure it is, if it failed. */
   readonly code?: ReachCode
   readonly text: string
+  /** Of a step that passed: `text`, to be told in any language. */
+  readonly sentence?: Sentence
   readonly hint?: string
   /** The engine that answers there in place of the expected one. */
   readonly instead?: { readonly engine: string; readonly isSecure: boolean }

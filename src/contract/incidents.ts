@@ -23,6 +23,8 @@ export interface IncidentCost {
   readonly leaderlessSinceMs: number | null
   /** The cluster elects nobody: the two times above are times without writes. */
   readonly hasNoElections?: true
+  /** The member that leads is called the primary. */
+  readonly hasPrimary?: true
   /** Requests of the console's own load, and the writes among them; null if no load ran, so that nobody counted. */
   readonly requests: { readonly waited: number; readonly failed: number; readonly writesWaited: number; readonly writesFailed: number } | null
 }

@@ -49,7 +49,7 @@ export type Reachability = 'ok' | 'refused' | 'timeout' | 'auth-failed' | 'tunne
 export const isDown = (reachability: Reachability | undefined): boolean =>
   reachability === 'refused' || reachability === 'stopped' || reachability === 'ended' || reachability === 'damaged'
 
-export type Role = 'leader' | 'follower' | 'candidate' | 'learner' | 'observer' | 'witness' | 'primary' | 'standby' | 'replica'
+export type Role = 'leader' | 'follower' | 'candidate' | 'learner' | 'observer' | 'witness' | 'watcher' | 'primary' | 'standby' | 'replica'
 
 /** What orders reigns. Values compare within one kind and one lineage only. A `writer` orders nothing: it is the number of the server that wrote last. */
 export interface Fence {
@@ -229,6 +229,8 @@ export interface GroupObservation {
   readonly waitsFor?: Confirmation
   /** Left out if the engine has no slots. */
   readonly slots?: readonly SlotObservation[]
+  /** By the rule 'primary', said by a standby that gets nothing: the address that it is set to follow, if no known member has it. */
+  readonly unattachedSource?: string
   /** By the rule 'primary', said by a standby: how old the write is that it applies now. Left out if it is idle or does not tell. */
   readonly behindSeconds?: number
   /**
@@ -303,6 +305,8 @@ export interface NodeObservation {
   readonly reachability: Reachability
   /** In words, why it is not reachable. */
   readonly reason?: string
+  /** With 'auth-failed': the member was not asked, because its password or key was not kept. */
+  readonly lacksSecret?: true
   readonly groups: readonly GroupObservation[]
   /** The member told of more groups. They are left out to keep a message small. */
   readonly hasMoreGroups?: true
@@ -316,6 +320,9 @@ export interface NodeObservation {
   /** Figures of one engine only, by its own names. */
   readonly extras: Readonly<Record<string, string | number | bigint | boolean>>
 }
+
+/** Why a member does not answer, as sentences tell it apart. */
+export const silenceOf = ({ reachability, lacksSecret }: NodeObservation): Reachability | 'no-secret' => (lacksSecret ? 'no-secret' : reachability)
 
 export const vitalOf = ({ vitals, reachability }: NodeObservation, name: VitalName): Measured<number> =>
   vitals?.[name] ?? unknown(reachability === 'ok' ? 'not-reported' : 'unreachable')

@@ -1,5 +1,5 @@
 /** One sentence, three answers: whether writes go on, who leads, and what is wrong. */
-import { isUnknown } from '../observation'
+import { isUnknown, silenceOf } from '../observation'
 import { accusationsOf } from './accusations'
 import { lineupTrouble, smallerMargin, whoStandsWhere, whyWritesWait } from './configuration'
 import type { Earlier } from './earlier'
@@ -72,7 +72,7 @@ function whoLeads(survey: Survey, { reigns }: Beginnings): Sentence {
 
 /** Names the host or zone, if all of its voters are silent and no others. */
 function whoIsSilent(survey: Survey, silent: readonly Voice[]): Sentence {
-  const reasons = new Set(silent.map(({ stale, observation }) => (stale || observation === null ? 'unknown' : observation.reachability)))
+  const reasons = new Set(silent.map(({ stale, observation }) => (stale || observation === null ? 'unknown' : silenceOf(observation))))
   const [reason] = reasons.size === 1 ? reasons : ['unknown']
   for (const kind of silent.length > 1 && reason !== 'stopped' && reason !== 'damaged' ? (['host', 'domain'] as const) : []) {
     const place = silent[0]?.[kind]
@@ -178,6 +178,7 @@ function withoutQuorum(findings: Findings, { outage }: Beginnings): Sentence {
 function notKnown(survey: Survey, margin: QuorumMargin, earlier: Earlier): Sentence {
   if (margin.answering > 0 && survey.rule === 'primary') return sentence('state.unknown.primary', { answering: margin.answering })
   if (margin.answering > 0) return sentence('state.unknown.partly', { answering: margin.answering, voters: margin.voters })
+  if (survey.voices.some(({ observation }) => observation?.lacksSecret)) return sentence('state.unknown.no-secret')
   const answers = [...earlier.answeredAtMs.values()]
   for (const { observation } of survey.voices) if (observation?.reachability === 'ok') answers.push(observation.atMs)
   if (answers.length === 0) {

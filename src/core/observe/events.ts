@@ -1,6 +1,6 @@
 /** Changes worth a line in the list of events, found by comparing two moments of one cluster. */
 import type { Alarm, ClusterMoment, Fence, NodeObservation } from '../observation'
-import { isUnknown } from '../observation'
+import { isUnknown, silenceOf } from '../observation'
 import { whoStandsWhere, whyWritesWait } from './configuration'
 import { disagreementsOf } from './disagreements'
 import { linkKey, NOTHING_EARLIER, type Earlier } from './earlier'
@@ -95,7 +95,7 @@ function reignEvents({ before, after, earlier }: Pair): Draft[] {
 
 function reachEvents({ earlier }: Pair, was: NodeObservation, is: NodeObservation, name: string): Draft[] {
   if (was.reachability === 'ok' && is.reachability !== 'ok') {
-    return [draft('node-down', 'warning', sentence('event.node-down', { name, whyKey: `reachability.${is.reachability}` }), is.nodeId)]
+    return [draft('node-down', 'warning', sentence('event.node-down', { name, whyKey: `reachability.${silenceOf(is)}` }), is.nodeId)]
   }
   if (was.reachability !== 'ok' && is.reachability === 'ok') {
     const again = earlier?.answeredAtMs.has(is.nodeId) ?? true

@@ -1,6 +1,6 @@
 /** Conditions that call for attention, each with whose word it rests on, a likely cause and what to do. */
 import type { Alarm, Reachability } from '../observation'
-import { ALARM_CODES, isUnknown } from '../observation'
+import { ALARM_CODES, isUnknown, silenceOf } from '../observation'
 import { accusationsOf, MISBEHAVIOUR } from './accusations'
 import { smallerMargin, whyWritesWait } from './configuration'
 import { engineIssues } from './engine-issues'
@@ -24,10 +24,11 @@ export interface IssueInput {
   readonly lag: readonly FollowerLag[]
 }
 
-const CAUSE_OF: Readonly<Record<Exclude<Reachability, 'ok' | 'damaged'>, string>> = {
+const CAUSE_OF: Readonly<Record<Exclude<Reachability, 'ok' | 'damaged'> | 'no-secret', string>> = {
   refused: 'cause.process-down',
   timeout: 'cause.hangs-or-cut-off',
   'auth-failed': 'cause.credentials',
+  'no-secret': 'cause.no-secret',
   'tunnel-down': 'cause.tunnel',
   stopped: 'cause.stopped',
   ended: 'cause.ended',
@@ -36,14 +37,14 @@ const CAUSE_OF: Readonly<Record<Exclude<Reachability, 'ok' | 'damaged'>, string>
 
 function nodeFailed({ survey }: IssueInput): HealthIssue[] {
   return survey.voices.flatMap((voice) => {
-    const reachability = voice.observation?.reachability
-    if (voice.stale || reachability === undefined || reachability === 'ok' || reachability === 'damaged') return []
+    const why = voice.observation && silenceOf(voice.observation)
+    if (voice.stale || why === null || why === 'ok' || why === 'damaged') return []
     return [{
       key: `node-failed:${voice.id}`, code: 'node-failed' as const, severity: 'warning' as const,
       clusterId: survey.moment.clusterId, nodeId: voice.id, by: [CONSOLE],
-      sentence: sentence('issue.node-failed', { name: voice.name, whyKey: `reachability.${reachability}` }),
-      cause: CAUSE_OF[reachability],
-      advice: reachability === 'auth-failed' ? 'advice.check-credentials' : reachability === 'tunnel-down' ? 'advice.check-tunnel' : 'advice.check-node',
+      sentence: sentence('issue.node-failed', { name: voice.name, whyKey: `reachability.${why}` }),
+      cause: CAUSE_OF[why],
+      advice: why === 'auth-failed' || why === 'no-secret' ? 'advice.check-credentials' : why === 'tunnel-down' ? 'advice.check-tunnel' : 'advice.check-node',
     }]
   })
 }
@@ -104,6 +105,8 @@ function lowAvailability({ survey, state, margin }: IssueInput): HealthIssue[] {
 
 type Words = Pick<HealthIssue, 'sentence' | 'cause' | 'advice'>
 
+const withNeeded = (key: string, counts: HealthIssue['sentence']['parameters']): HealthIssue['sentence'] => sentence(counts['needed'] === 1 ? `${key}-one` : key, counts)
+
 /** Why writes have stopped. */
 function outageOf(survey: Survey, counts: HealthIssue['sentence']['parameters']): Words & { readonly code: 'quorum-lost' | 'no-leader' } {
   const { lineup, rule } = survey
@@ -112,7 +115,7 @@ function outageOf(survey: Survey, counts: HealthIssue['sentence']['parameters'])
   if (rule === 'last-view') return whyViewStopped(survey)
   if (typeof rule === 'object') return { code: 'quorum-lost', sentence: tooFewFor(survey, rule), cause: 'cause.several-down', advice: 'advice.restore-members' }
   return lacksMajority(survey)
-    ? { code: 'quorum-lost', sentence: sentence('issue.quorum-lost', counts), cause: 'cause.majority-down', advice: 'advice.restore-majority' }
+    ? { code: 'quorum-lost', sentence: withNeeded('issue.quorum-lost', counts), cause: 'cause.majority-down', advice: 'advice.restore-majority' }
     : { code: 'no-leader', sentence: sentence('issue.no-leader', counts), cause: 'cause.election-not-won', advice: 'advice.check-links' }
 }
 
@@ -133,7 +136,7 @@ function quorumIssues({ survey, state, margin, disagreements }: IssueInput): Hea
   if (silent + Number(others) === 1) return []
   return [{
     key: 'quorum-at-risk', code: 'quorum-at-risk', severity: 'warning', clusterId, by,
-    sentence: survey.lineup === null ? sentence('issue.quorum-at-risk', counts) : smallerMargin(survey, 0),
+    sentence: survey.lineup === null ? withNeeded('issue.quorum-at-risk', counts) : smallerMargin(survey, 0),
     cause: typeof survey.rule === 'object' || survey.view !== null ? 'cause.several-down' : 'cause.members-missing', advice: 'advice.restore-members', measure,
   }]
 }

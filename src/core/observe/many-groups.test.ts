@@ -19,6 +19,12 @@ describe('4,180 queues on three brokers', () => {
   const elected = (said: NodeObservation) => broker(said.nodeId, said.groups.map((word, i) => (word.leaderId === 'mq3' ? queueWord(said.nodeId, i, { leaderId: 'mq1', term: 4 }) : word)))
   const after = at([elected(mq1), elected(mq2), silent('mq3', 'refused', NOW + 2_000)], 2_000)
 
+  test('charts get the largest lag of a broker in any of its queues', () => {
+    const behind = (word: GroupObservation, i: number) => (i === 3 || i === 6 ? queueWord('mq2', i, { committed: 100 - 10 * i }) : word)
+    const samples = samplesOfLag(derive(at(brokers(9).map((said) => (said.nodeId === 'mq2' ? broker('mq2', said.groups.map(behind)) : said))), NOW))
+    expect(samples.filter(({ peerId }) => peerId === 'mq2').map(({ nodeId, value }) => [nodeId, value]).sort()).toEqual([['mq1', 60], ['mq3', 0]])
+  })
+
   test('one sentence speaks for all, and a dead broker raises two issues', () => {
     expect(told(calm)).toEqual(['quorate', 'well', 'Writes go on. Each of 4,180 queues can lose 1.'])
     expect(told(killed, [calm])).toEqual([

@@ -34,6 +34,8 @@ export function whyPrimaryStopped(survey: Survey): Pick<HealthIssue, 'sentence' 
     return { code: 'quorum-lost', sentence: sentence('waits.standbys', words), cause: 'cause.standbys-missing', advice: 'advice.restore-standbys' }
   }
   if (!survey.voters.some(({ answering }) => answering)) return { code: 'quorum-lost', sentence: sentence('waits.nobody'), cause: 'cause.several-down', advice: 'advice.restore-members' }
+  const [apart] = survey.voters.flatMap(({ name, group }) => (group?.unattachedSource === undefined ? [] : [{ name, source: group.unattachedSource }]))
+  if (apart !== undefined) return { code: 'no-leader', sentence: sentence('waits.primary.unattached', apart), cause: 'cause.source-unattached', advice: 'advice.attach-source' }
   const isManual = failoverIn(survey) !== 'automatic'
   return { code: 'no-leader', sentence: sentence(`waits.primary.${isManual ? 'manual' : 'automatic'}`), cause: 'cause.primary-gone', advice: isManual ? 'advice.promote' : 'advice.watch-failover' }
 }

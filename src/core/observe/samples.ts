@@ -54,20 +54,22 @@ export function samplesOf(observation: NodeObservation): Sample[] {
   return samples
 }
 
+const LAG_METRICS = [['entries', 'lag-entries'], ['bytes', 'lag-bytes'], ['seconds', 'lag-seconds']] as const
+
 /**
- * Lag that no member reports itself (etcd): computed from two members' words, so it has no place in one observation.
- * As with reported lag, `nodeId` is the leader and `peerId` the follower. Call it once per change of the moment.
+ * Lag that has no place in one observation: it is computed from two members' words (etcd), or a member has several groups. Charts know members and
+ * not groups, so they get the largest lag between two members in any group that is shown. As with reported lag, `nodeId` is the leader and `peerId`
+ * the follower. Call it once per change of the moment.
  */
-export function samplesOfLag(derivation: ClusterDerivation): Sample[] {
-  // Charts know members, not groups: the lag in one of a member's groups says nothing of its others.
-  const inOne = new Set(derivation.totals?.members.flatMap(({ nodeId, groups }) => (groups === 1 ? [nodeId] : [])))
-  const lags = derivation.totals === undefined ? derivation.lag : derivation.groups.flatMap(({ lag }) => lag.filter(({ nodeId }) => inOne.has(nodeId)))
-  return lags.flatMap((lag): Sample[] => {
-    if (lag.basis !== 'self-report-difference') return []
-    const about = { nodeId: lag.by, peerId: lag.nodeId, atMs: lag.atMs }
-    const entries: Sample[] = isUnknown(lag.entries) ? [] : [{ ...about, metric: 'lag-entries', value: Number(lag.entries) }]
-    const bytes: Sample[] = isUnknown(lag.bytes) ? [] : [{ ...about, metric: 'lag-bytes', value: Number(lag.bytes) }]
-    const seconds: Sample[] = isUnknown(lag.seconds) ? [] : [{ ...about, metric: 'lag-seconds', value: lag.seconds }]
-    return [...entries, ...bytes, ...seconds]
-  })
+export function samplesOfLag({ totals, groups, lag: ofOne }: ClusterDerivation): Sample[] {
+  const inSeveral = new Set(totals?.members.flatMap(({ nodeId, groups: count }) => (count > 1 ? [nodeId] : [])))
+  const largest = new Map<string, Sample>()
+  for (const lag of totals === undefined ? ofOne : groups.flatMap((group) => group.lag)) {
+    if (lag.basis !== 'self-report-difference' && (!inSeveral.has(lag.by) || isSilent(lag))) continue
+    for (const [unit, metric] of LAG_METRICS) {
+      const [value, key] = [lag[unit], `${metric} ${lag.by} ${lag.nodeId}`]
+      if (!isUnknown(value) && Number(value) > (largest.get(key)?.value ?? -Infinity)) largest.set(key, { nodeId: lag.by, peerId: lag.nodeId, metric, atMs: lag.atMs, value: Number(value) })
+    }
+  }
+  return [...largest.values()]
 }

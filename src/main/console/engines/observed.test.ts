@@ -1,16 +1,17 @@
 /** An engine that forgets its members, played by a table of answers. */
 import { expect, onTestFinished, test } from 'vitest'
+import { derive, say } from '../../../core/observe'
 import type { Answer, Engine } from './engine'
 import { HINT_RETRY_MS } from './limits'
 import { ObservedCluster } from './observed'
 import { saidWith } from './said'
 import { driverOf } from './session'
-import { refused, TroubleError } from './trouble'
+import { noSecrets, refused, TroubleError, type Trouble } from './trouble'
 
 const member = (id: string) => ({ id, name: id, addresses: [`${id}:1`], voter: true })
 const says = (memberId: string, more: Partial<Answer> = {}): Answer => ({ clusterId: 'one', memberId, members: [member(memberId)], said: saidWith({ rttMs: 1, groups: [], version: '1' }), ...more })
 
-function clusterOf(endpoints: string[], answers: Record<string, Answer>) {
+function clusterOf(endpoints: string[], answers: Record<string, Answer>, withheld: Trouble | null = null) {
   const [asked, clock] = [[] as string[], { nowMs: 0 }]
   const engine: Engine = {
     id: 'toy', name: 'Toy', tls: { scheme: 'toys' }, defaultPort: 1, fields: [], rules: [], greeting: { send: '', pattern: /toy/ }, forgetsMembers: true,
@@ -21,7 +22,7 @@ function clusterOf(endpoints: string[], answers: Record<string, Answer>) {
       return answer
     } })),
   }
-  const cluster = new ObservedCluster({ clusterId: 'c', engine, target: { endpoints, tls: null, auth: null }, tls: null, tunnels: null, withheld: null, nowMs: () => clock.nowMs, timeoutMs: 60_000 })
+  const cluster = new ObservedCluster({ clusterId: 'c', engine, target: { endpoints, tls: null, auth: null }, tls: null, tunnels: null, withheld, nowMs: () => clock.nowMs, timeoutMs: 60_000 })
   onTestFinished(() => cluster.close())
   return { cluster, asked, clock, seen: () => Object.fromEntries(cluster.moment().observations.map(({ nodeId, reachability }) => [nodeId, reachability])) }
 }
@@ -90,4 +91,13 @@ test('a member without an address does not ask for one that the user has given a
   const { cluster } = clusterOf(['a:1', 'dead:1'], { 'a:1': says('a', { members: [member('a'), { ...member('b'), addresses: [] }] }) })
   await cluster.discover()
   expect(cluster.moment().observations.find(({ nodeId }) => nodeId === 'b')?.reason).toContain('It may be the one at dead:1, where no member has answered.')
+})
+
+test('a password that was not kept is not said to be rejected', async () => {
+  const { cluster } = clusterOf(['a:1'], {}, noSecrets('password'))
+  await cluster.observeAll()
+  const { sentence, issues } = derive(cluster.moment(), 0)
+  expect([sentence, ...issues.map((each) => each.sentence)].map((each) => say(each))).toEqual([
+    'Unknown. The password or key was not kept on this machine; enter it again.', expect.stringContaining('its password or key was not kept on this machine'),
+  ])
 })

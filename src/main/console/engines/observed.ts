@@ -163,7 +163,10 @@ export class ObservedCluster {
       clusterId: this.#options.clusterId, nodeId: target.nodeId, name: target.name, atMs: this.#options.nowMs(),
       source: { endpoint: target.endpoint, path: this.#options.tunnels === null ? 'direct' : 'ssh' },
     }
-    if (!outcome.ok) return silentObservation(about, outcome.trouble.reachability, `${outcome.trouble.message} ${outcome.trouble.hint}`)
+    if (!outcome.ok) {
+      const { reachability, message, hint, lacksSecret } = outcome.trouble
+      return { ...silentObservation(about, reachability, `${message} ${hint}`), ...(lacksSecret && { lacksSecret }) }
+    }
     const { clusterId, memberId, said, vouchesFor, trail, ...told } = outcome.answer
     const own = this.#membership.engineClusterId
     if (own !== null && clusterId !== null && own !== clusterId) {

@@ -14,7 +14,7 @@ import { labelOf } from './said'
 import { recognise } from './recognise'
 import { ENGINES } from './table'
 import { throughTunnel } from './through'
-import { examineTransport, failedStep } from './transport'
+import { examineTransport, failedStep, membersNamed } from './transport'
 import { otherEngine } from './trouble'
 
 interface EndpointReport {
@@ -111,7 +111,6 @@ export async function withAllMembers(report: ProbeReport, engine: Engine, target
   const { expected, observations } = cluster.moment()
   cluster.close()
   if (cluster.membership.members.length === 0) return report
-  const text = `${expected.length === 1 ? '1 member' : `${String(expected.length)} members`}: ${expected.map(({ name }) => name).join(', ')}.`
-  const steps = report.steps.map((step) => (step.step === 'members' && step.ok ? { ...step, text } : step))
+  const steps = report.steps.map((step) => (step.step === 'members' && step.ok ? membersNamed(step.endpoint, expected.map(({ name }) => name)) : step))
   return { ...report, steps, membersFound: expected.map(({ id, name, endpoint }) => ({ id, name, endpoint })), observations: observations.map(inShort) }
 }

@@ -9,7 +9,7 @@ import { ABANDON_AFTER_MS, OBSERVE_TIMEOUT_MS } from './limits'
 import { Line } from './line'
 import type { KnownMember } from './membership'
 import { labelOf } from './said'
-import { explain, failedStep, passed } from './transport'
+import { explain, failedStep, membersNamed, passed } from './transport'
 import { badAnswer, fromSocket, fromTls, timedOut, TroubleError, type Trouble } from './trouble'
 
 /** A standing connection to one member. After any failure the line is closed, and the next round opens a new session. */
@@ -103,10 +103,10 @@ async function examine(expected: Expected, member: Member, endpoint: string, acc
   const { memberId, members } = outcome.answer
   const names = (members ?? []).map(({ id, name }) => name || id)
   return { outcome, steps: [
-    ...(expected.startsPlain === true && access.tls !== null ? [passed(endpoint, 'tls', 'The certificates are accepted on both sides.')] : []),
-    ...(access.auth === null ? [] : [passed(endpoint, 'auth', access.auth.password === '' ? 'The user is accepted.' : 'User and password are accepted.')]),
-    passed(endpoint, 'status', `${labelOf(expected.name, outcome.answer)}, member ${members?.find(({ id }) => id === memberId)?.name ?? memberId ?? endpoint}.`),
-    ...(names.length === 0 ? [] : [passed(endpoint, 'members', `${names.length === 1 ? '1 member' : `${names.length} members`}: ${names.join(', ')}.`)]),
+    ...(expected.startsPlain === true && access.tls !== null ? [passed(endpoint, 'tls', 'passed.tls')] : []),
+    ...(access.auth === null ? [] : [passed(endpoint, 'auth', access.auth.password === '' ? 'passed.user' : 'passed.password')]),
+    passed(endpoint, 'status', 'passed.status', { engine: labelOf(expected.name, outcome.answer), name: members?.find(({ id }) => id === memberId)?.name ?? memberId ?? endpoint }),
+    ...(names.length === 0 ? [] : [membersNamed(endpoint, names)]),
   ] }
 }
 

@@ -3,7 +3,9 @@ import { lookup } from 'node:dns/promises'
 import { connect, isIP } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { connect as connectTls } from 'node:tls'
+import { CONSOLE_SENTENCES, type ConsoleSentenceKey } from '../../../contract/console-sentences'
 import type { ProbeStep } from '../../../contract/engines'
+import { say, type Sentence } from '../../../core/observe'
 import type { Access, Expected, Greeting } from './engine'
 import { orAfter } from '../time/or-after'
 import { tlsOptionsOf, type TlsMaterial } from './pem'
@@ -129,7 +131,9 @@ async function speaksPlain(expected: Expected, endpoint: string, host: string, d
   return greeting.ok && (greeting.value.kind === 'expected' || greeting.value.kind === 'http')
 }
 
-export const passed = (endpoint: string, step: ProbeStep['step'], text: string): ProbeStep => ({ endpoint, step, ok: true, text })
+export const passed = (endpoint: string, step: ProbeStep['step'], key: ConsoleSentenceKey, parameters: Sentence['parameters'] = {}): ProbeStep =>
+  ({ endpoint, step, ok: true, text: say({ key, parameters }, CONSOLE_SENTENCES), sentence: { key, parameters } })
+export const membersNamed = (endpoint: string, names: readonly string[]): ProbeStep => passed(endpoint, 'members', 'passed.members', { count: names.length, names: names.join(', ') })
 export const failedStep = (endpoint: string, { step, code, message, hint }: Trouble): ProbeStep => ({ endpoint, step, ok: false, code,
   text: message, hint })
 
@@ -143,12 +147,12 @@ export async function examineTransport(expected: Expected, endpoint: string, { t
   // A host that stands between looks the name up itself.
   const address = tunnel === null ? await resolveName(endpoint, host, timeoutMs) : { ok: true as const, value: host }
   if (!address.ok) return end(address.trouble)
-  if (tunnel === null) steps.push(passed(endpoint, 'dns', address.value === host ? `${host} is an address.` : `${host} is ${address.value}.`))
+  if (tunnel === null) steps.push(passed(endpoint, 'dns', address.value === host ? 'passed.address' : 'passed.resolved', { host, address: address.value }))
   const dialled = tunnel === null ? () => dial(endpoint, address.value, port, timeoutMs) : dialThrough(endpoint, tunnel)
   const socket = await dialled()
-  if (tunnel !== null && (socket.ok || socket.trouble.step !== 'ssh')) steps.push(passed(endpoint, 'ssh', `${tunnel.via} is connected.`))
+  if (tunnel !== null && (socket.ok || socket.trouble.step !== 'ssh')) steps.push(passed(endpoint, 'ssh', 'passed.ssh', { host: tunnel.via }))
   if (!socket.ok) return end(socket.trouble)
-  steps.push(passed(endpoint, 'tcp', `Port ${String(port)} takes connections.`))
+  steps.push(passed(endpoint, 'tcp', 'passed.tcp', { port: String(port) }))
   const stream = tls === null ? socket : await handshake(expected, endpoint, socket.value, host, tls, timeoutMs)
   if (!stream.ok) {
     socket.value.destroy()
@@ -164,7 +168,7 @@ export async function examineTransport(expected: Expected, endpoint: string, { t
   // An engine that starts plain may have another kind of port, which does not.
   if (expectsTls && expected.startsPlain === true && access.tls !== null) return { steps, trouble: null, greeting: { kind: 'expects-tls' } }
   if (expectsTls) return end(plainToTls(endpoint, expected), { kind: 'expects-tls' })
-  if (tls !== null) steps.push(passed(endpoint, 'tls', 'The certificates are accepted on both sides.'))
+  if (tls !== null) steps.push(passed(endpoint, 'tls', 'passed.tls'))
   return { steps, trouble: null, greeting: greeting.value }
 }
 

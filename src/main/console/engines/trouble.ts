@@ -11,6 +11,7 @@ export interface Trouble {
   readonly step: ProbeStep['step']
   readonly message: string
   readonly hint: string
+  readonly lacksSecret?: true
 }
 
 export const trouble = (
@@ -148,7 +149,7 @@ export const tooLarge = (endpoint: string, bytesMax: number): Trouble =>
   trouble('bad-answer', 'unknown', 'status', `The answer of ${endpoint} is larger than ${bytesInWords(bytesMax)}.`, 'Check what runs at that port.')
 
 export const noSecrets = (what: string): Trouble =>
-  trouble('auth-failed', 'auth-failed', 'auth', `The ${what} was not kept on this machine.`, 'Enter it again to go on observing.')
+  ({ ...trouble('auth-failed', 'auth-failed', 'auth', `The ${what} was not kept on this machine.`, 'Enter it again to go on observing.'), lacksSecret: true })
 
 export const unknownEngine = ({ engine = '' }: Pick<Target, 'engine'>): Failure<ReachCode> => ({
   code: 'wrong-engine', message: `This version of Quorate does not know the engine ${engine}.`, hint: 'Update Quorate, or choose another engine.',

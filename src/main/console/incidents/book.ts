@@ -180,6 +180,7 @@ export class Book {
     if (isStruck) kept.causeAtMs = Math.max(atMs, kept.sinceMs + 1)
     if (kept.isDraft && kept.head.family !== 'planned') kept.isDraft = kept.times < LIMITS.flapsSure && !signs.some((sign) => sign.isSure && (sign.isPresent || !sign.alert))
     if (scene.derivation.configuration ?? scene.derivation.store ?? scene.moment.observations.some(({ groups }) => groups[0]?.rule === 'last-view')) kept.cost.hasNoElections = true
+    if (scene.derivation.rule === 'primary') kept.cost.hasPrimary = true
     keepTrue(holder)
     if (signs.some(({ isPresent }) => isPresent) || (!kept.isDraft && isHidden(kept, scene))) return void (kept.wellSinceMs = null)
     if (kept.wellSinceMs === null) kept.isCutShort = isStopped(scene)

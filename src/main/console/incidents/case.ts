@@ -32,7 +32,7 @@ export const caseSchema = v.object({
   times: number, pauseMs: number,
   outcome: v.nullable(sentence),
   cost: v.object({
-    leaderlessMs: number, leaderlessSinceMs: v.nullable(number), hasNoElections: v.exactOptional(v.literal(true)),
+    leaderlessMs: number, leaderlessSinceMs: v.nullable(number), hasNoElections: v.exactOptional(v.literal(true)), hasPrimary: v.exactOptional(v.literal(true)),
     requests: v.nullable(v.object({ waited: number, failed: number, writesWaited: number, writesFailed: number })),
   }),
   unseenMs: number,
@@ -80,7 +80,7 @@ export function cardOf(kept: Case): Incident {
     head.sentence,
     times > 1 ? words(head.family === 'network' ? 'incident.flaps' : 'incident.repeats', { count: times }) : null,
     cost.leaderlessSinceMs === null && cost.leaderlessMs >= INCIDENT_LIMITS.needMs ? words('incident.outage') : null,
-    cost.leaderlessSinceMs === null ? kept.outcome : words(cost.hasNoElections ? 'incident.waiting' : 'incident.leaderless'),
+    cost.leaderlessSinceMs === null ? kept.outcome : words(cost.hasNoElections ? 'incident.waiting' : cost.hasPrimary ? 'incident.leaderless.primary' : 'incident.leaderless'),
     costInWords(cost),
     unseenMs > 0 ? words('incident.unseen', { forMs: unseenMs }) : null,
     kept.isCutShort && untilMs !== null ? words('incident.cut-short') : null,

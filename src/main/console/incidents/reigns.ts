@@ -68,8 +68,9 @@ export class Reigns {
     if (now !== null) vacancy.filled ??= { by: now, atMs }
     const { from, sinceMs, filled } = vacancy
     const common = { key: `vacancy:${sinceMs}`, family: 'effect', sinceMs, isPresent: true } as const
-    const why = scene.derivation.rule === 'primary' ? { likelyCause: 'cause.primary-gone', advice: 'advice.promote' } : { likelyCause: 'cause.election-not-won', advice: 'advice.check-links' }
-    if (from === null) return { ...common, cause: 'no-leader', nodeIds: [], isSure: false, sentence: words('incident.found-leaderless'), ...why }
+    const hasPrimary = scene.derivation.rule === 'primary'
+    const why = hasPrimary ? { likelyCause: 'cause.primary-gone', advice: 'advice.promote' } : { likelyCause: 'cause.election-not-won', advice: 'advice.check-links' }
+    if (from === null) return { ...common, cause: 'no-leader', nodeIds: [], isSure: false, sentence: words(hasPrimary ? 'incident.found-leaderless.primary' : 'incident.found-leaderless'), ...why }
     vacancy.isPlanned ||= isPlanned || (filled !== null && filled.by.leaderId !== from.leaderId && filled.by.leaderId === scene.lab?.options.prefer?.[0])
     if (from.leaderId === null || (isAppointed(from) && (filled === null || isSame(from, filled.by)))) {
       return { ...common, cause: 'quorum-lost', nodeIds: [], isSure: false, sentence: words('incident.outage'), likelyCause: 'cause.several-down', advice: 'advice.restore-members' }
@@ -77,7 +78,8 @@ export class Reigns {
     return {
       ...common, cause: 'stepped-down', nodeIds: isShortOfVoters(scene) ? [] : [from.leaderId],
       isSure: !vacancy.isPlanned && atMs - sinceMs >= INCIDENT_LIMITS.causeWaitMs && (filled === null || !isSame(from, filled.by)),
-      sentence: words('incident.stepped-down', { name: nameIn(scene, from.leaderId) }), likelyCause: 'cause.stepped-down', advice: 'advice.watch-leader',
+      sentence: words(hasPrimary ? 'incident.stepped-down.primary' : 'incident.stepped-down', { name: nameIn(scene, from.leaderId) }),
+      ...(hasPrimary ? { likelyCause: 'cause.stepped-down.primary', advice: 'advice.watch-primary' } : { likelyCause: 'cause.stepped-down', advice: 'advice.watch-leader' }),
     }
   }
 }

@@ -109,7 +109,7 @@ function alertSign(scene: Scene, alert: AlertState): Sign {
     nodeIds: [...(onHost ?? issue?.nodeIds ?? [nodeId, peerId].filter((id) => id !== null))], isSure: alert.phase === 'firing', isPresent: issue !== undefined,
   }
   if (code === 'members-disagree' && isLeftOut(scene, sign)) {
-    return { ...sign, family: 'network', cause: 'partition', sentence: words('incident.left-out', named(scene, sign.nodeIds)), likelyCause: 'cause.network-cut-both', advice: 'advice.check-network' }
+    return { ...sign, family: 'network', cause: 'partition', sentence: words(scene.derivation.rule === 'primary' ? 'incident.left-out.primary' : 'incident.left-out', named(scene, sign.nodeIds)), likelyCause: 'cause.network-cut-both', advice: 'advice.check-network' }
   }
   return code === 'node-failed' && nodeId !== null ? memberSign(scene, sign, nodeId) : sign
 }

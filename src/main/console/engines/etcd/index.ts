@@ -1,7 +1,7 @@
 /** What speaks to members of etcd v3. */
 import type { ProbeStep } from '../../../../contract/engines'
 import type { Access, Driver, Examined, Greeting } from '../engine'
-import { failedStep, explain, passed as step } from '../transport'
+import { failedStep, explain, membersNamed, passed as step } from '../transport'
 import { timedOut, wrongEngine, type Trouble } from '../trouble'
 import { EtcdMemberConnection } from './ask'
 import { ETCD } from './description'
@@ -20,7 +20,7 @@ async function askAuth(endpoint: string, member: EtcdMemberConnection, deadlineM
     case 'not-needed':
       return { step: null, trouble: null }
     case 'held':
-      return { step: step(endpoint, 'auth', 'User and password are accepted.'), trouble: null }
+      return { step: step(endpoint, 'auth', 'passed.password'), trouble: null }
     case 'rejected':
       return { step: failedStep(endpoint, state.trouble), trouble: state.trouble }
     case 'none': {
@@ -31,10 +31,10 @@ async function askAuth(endpoint: string, member: EtcdMemberConnection, deadlineM
   }
 }
 
-function describe(answer: EtcdAnswer): string {
+function describe(endpoint: string, answer: EtcdAnswer): ProbeStep {
   const { version, leader, raftTerm, header } = answer.status
-  const leads = leader === header.member_id ? 'leads' : leader === '0' ? 'knows of no leader' : `follows ${leader}`
-  return `etcd ${version}, member ${header.member_id}, ${leads} in term ${raftTerm.toString()}.`
+  const key = leader === header.member_id ? 'passed.leads' : leader === '0' ? 'passed.no-leader' : 'passed.follows'
+  return step(endpoint, 'status', key, { engine: `etcd ${version}`, name: header.member_id, leader, term: raftTerm.toString() })
 }
 
 /** A client port may serve gRPC alone: only a Status call tells whether it is etcd that answers HTTP like another server. */
@@ -57,9 +57,9 @@ export async function examine(endpoint: string, access: Access, greeting: Greeti
     const read = await member.read(Math.max(1_000, deadlineMs - Date.now()))
     if (!read.ok) return stopWith(explain(ETCD, endpoint, { trouble: null, greeting }, read.trouble))
     const { members } = read.answer
-    steps.push(step(endpoint, 'status', describe(read.answer)), members === null
+    steps.push(describe(endpoint, read.answer), members === null
       ? { endpoint, step: 'members', ok: false, text: 'This member does not tell its member list.', hint: 'A learner never does; the others will.' }
-      : step(endpoint, 'members', `${String(members.length)} members: ${members.map((each) => each.name || each.ID).join(', ')}.`))
+      : membersNamed(endpoint, members.map((each) => each.name || each.ID)))
     return { steps, outcome: { ok: true, answer: answerOf(read.answer) } }
   } finally {
     member.close()

@@ -99,3 +99,8 @@ test('wiped servers are noticed; the promotion of a replica that lags and has an
   expect(await twice({ 'db1:3306': () => primary({ gtid_binlog_pos: '0-1-2' }), 'db2:3306': () => replica(2, {}, { gtid_binlog_pos: '', gtid_slave_pos: '0-1-2' }) }))
     .toEqual([expect.stringContaining('db1 went back (GTID 0-1-90 → GTID 0-1-2)')])
 })
+
+test('a lone replica that gets nothing names its source, and says how to attach it', async () => {
+  const { text } = await played(MARIADB, 'db2:3306')({ 'db2:3306': (endpoint, known) => answer({ ...REPLICA, hostname: 'db2', server_id: '2' }, [{ ...SOURCE, ...CONNECTING }], [], { ...roundAt(2, String), endpoint, known }) })
+  expect(text).toContain('No attached member is primary. db2 gets nothing from its source db1:3306, which is not attached: add the address')
+})

@@ -107,6 +107,8 @@ export function replicationAnswer(answers: Replication, round: Round): Answer {
   const unlisted = replicas === null ? group.peers.length : 0
   const isAsynchronous = group.role === 'primary' && server.rpl_semi_sync_master_enabled && !server.rpl_semi_sync_master_status
   const first = sources.slice(0, 1)
+  const hints = first.flatMap((source) => (receives(source) ? [] : (addressOf(source) ?? [])))
+  const unattachedSource = group.role === 'primary' ? undefined : hints.find((address) => memberAt(round.known, address) === undefined)
   return {
     clusterId: 'replication', memberId: server.server_id, ...trailOf(server),
     members: [
@@ -115,9 +117,9 @@ export function replicationAnswer(answers: Replication, round: Round): Answer {
       ...first.filter(receives).flatMap(({ Master_Server_Id, Master_Host, Master_Port }) => named(Master_Server_Id, Master_Host, Master_Port)),
       ...(replicas ?? []).flatMap(({ Server_id, Host, Port }) => named(Server_id, Host, Port)),
     ],
-    hints: first.flatMap((source) => (receives(source) ? [] : (addressOf(source) ?? []))),
+    hints,
     said: saidOf(server, round, {
-      groups: [group], version: versionOf(server.version),
+      groups: [{ ...group, ...(unattachedSource !== undefined && { unattachedSource }) }], version: versionOf(server.version),
       readings: [
         ...sources.flatMap((source) => threadReadings(source, name, memberAt(round.known, addressOf(source) ?? '')?.id)),
         ...(isAsynchronous ? [{ rule: 'mariadb.asynchronous' } as const] : []),

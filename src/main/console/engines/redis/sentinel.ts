@@ -121,7 +121,7 @@ export function answerOfSentinel(asked: Asked, { master, run, primary, replicas,
   const isSwitching = ['reconf_slaves', 'update_config'].includes(primary.get('failover-state') ?? '')
   const named = listed.find(({ fields }) => (isSwitching ? hasFlag(fields, 'promoted') : fields === primary))
   const group: GroupObservation = {
-    groupId: SENTINELS, kind: 'watchers', role: 'witness', fence: epochOf(primary.get('config-epoch')), leaderId: named?.member.id ?? NOT_REPORTED, log: logWith({}), peers: [],
+    groupId: SENTINELS, kind: 'watchers', role: 'watcher', fence: epochOf(primary.get('config-epoch')), leaderId: named?.member.id ?? NOT_REPORTED, log: logWith({}), peers: [],
     // After SENTINEL RESET a sentinel knows no other for some seconds.
     members: distinct([...known, ...members]).filter(isSentinel).map(claimOf),
     needed: Math.max(knownOr(amountOf(primary.get('quorum')), 0), Math.floor((sentinels.length + 1) / 2) + 1),

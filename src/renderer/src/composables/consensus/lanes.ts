@@ -46,6 +46,7 @@ export function kindOf(span: Pick<TimelineSpan, 'role' | 'reachability'>): SpanK
     case 'candidate': return 'candidate'
     case 'learner':
     case 'observer':
+    case 'watcher':
     case 'witness': return 'learning'
     case 'follower':
     case 'standby':

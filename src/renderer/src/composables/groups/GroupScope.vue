@@ -23,7 +23,7 @@ const options = useSteady(() => [
   { value: '', text: t('groups.scope.worst', { name: whole.value?.groupId ?? '' }) },
   ...[...new Set([...(chosen.value === null ? [] : [chosen.value]), ...(whole.value?.groups ?? []).map((each) => each.groupId)])].map((id) => ({ value: id, text: id })),
 ])
-const lacksCharts = computed(() => props.hasCharts && whole.value?.totals?.members.some(({ groups }) => groups > 1) === true)
+const chartsSeveral = computed(() => props.hasCharts && whole.value?.totals?.members.some(({ groups }) => groups > 1) === true)
 </script>
 
 <template>
@@ -31,7 +31,7 @@ const lacksCharts = computed(() => props.hasCharts && whole.value?.totals?.membe
     <span aria-hidden="true">{{ t('groups.scope.label') }}</span>
     <Select size="s" :label="t('groups.scope.label')" :options="options" :model-value="chosen ?? ''" @update:model-value="chosen = $event || null" />
     <Button size="s" variant="quiet" @press="$emit('list')">{{ t('groups.scope.all') }}</Button>
-    <span v-if="lacksCharts" class="faint">{{ t('groups.scope.noCharts') }}</span>
+    <span v-if="chartsSeveral" class="faint">{{ t('groups.scope.largestLag') }}</span>
   </div>
   <FailureNotice v-if="failure" class="failure" :title="t('groups.unavailable')" :words="tellFailure(failure)" />
   <slot v-if="failure?.code !== 'not-found'" :group-id="groupId" />

@@ -24,7 +24,7 @@ export function reportOf(incident: Incident, cluster: { readonly name: string; r
     ['report.cluster', `${cluster.name} (${cluster.engine})`],
     ['report.began', dated(sinceMs)],
     ['report.ended', untilMs === null ? word('report.lasts') : `${dated(untilMs)} (${span(untilMs - sinceMs)})`],
-    [cost.hasNoElections ? 'report.writeless' : 'report.leaderless', cost.leaderlessMs > 0 && cost.leaderlessSinceMs === null ? span(cost.leaderlessMs) : null],
+    [cost.hasNoElections ? 'report.writeless' : cost.hasPrimary ? 'report.noPrimary' : 'report.leaderless', cost.leaderlessMs > 0 && cost.leaderlessSinceMs === null ? span(cost.leaderlessMs) : null],
     ['cause', say({ key: incident.likelyCause, parameters: {} })],
     ['advice', say({ key: incident.advice, parameters: {} })],
   ] as const

@@ -6,6 +6,7 @@ import { Undo2 } from 'lucide-vue-next'
 import { RULE_SET_NAMES, type AlertRule } from '../../../../contract/health'
 import { useFailure, useTime } from '../../composables'
 import { FailureNotice, IconButton, LoadingState, NumberInput, Panel, Segmented, Switch } from '../../ui'
+import LimitInput from './LimitInput.vue'
 import { useRules } from './useRules'
 import { useRuleWords } from './useRuleWords'
 
@@ -23,8 +24,6 @@ const sets = computed(() => (['none', ...RULE_SET_NAMES] as const).map((value) =
 const disabled = computed(() => !time.isLive)
 
 const labelOf = ({ code }: AlertRule, column: string): string => `${ruleWords.title(code)}: ${t(`rules.columns.${column}`)}`
-/** Shares are edited in per cent, and bytes in MiB. */
-const scaleOf = ({ limit }: AlertRule): number => (limit?.unit === 'share' ? 100 : limit?.unit === 'bytes' ? 2 ** -20 : 1)
 </script>
 
 <template>
@@ -49,10 +48,7 @@ const scaleOf = ({ limit }: AlertRule): number => (limit?.unit === 'share' ? 100
             <th scope="row">{{ ruleWords.title(rule.code) }}<small>{{ ruleWords.hint(rule.code) }} <template v-if="rule.source">{{ t('rules.source', { source: rule.source }) }}</template></small></th>
             <td><Switch :model-value="rule.enabled" :label="labelOf(rule, 'enabled')" :disabled="disabled" @update:model-value="change(rule.code, { enabled: $event })" /></td>
             <td class="limit">
-              <NumberInput
-                v-if="rule.limit" :model-value="Math.round(rule.limit.value * scaleOf(rule) * 1000) / 1000" :label="labelOf(rule, 'limit')" :min="0" :max="rule.limit.unit === 'share' ? 100 : undefined"
-                :unit="t(`rules.units.${rule.limit.unit}`)" :disabled="disabled" @update:model-value="change(rule.code, { limit: $event / scaleOf(rule) })"
-              />
+              <LimitInput v-if="rule.limit" :limit="rule.limit" :label="labelOf(rule, 'limit')" :disabled="disabled" @set="change(rule.code, { limit: $event })" />
             </td>
             <td v-for="field of DURATIONS" :key="field" class="duration">
               <NumberInput

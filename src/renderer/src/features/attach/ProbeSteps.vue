@@ -4,12 +4,14 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Check, X } from 'lucide-vue-next'
 import type { EngineDescription, ProbeReport, ProbeStep } from '../../../../contract/engines'
+import { useSentence } from '../../composables'
 import Remedy from '../../composables/engines/Remedy.vue'
 import { Button, Notice } from '../../ui'
 
 const props = defineProps<{ report: ProbeReport; engines: readonly EngineDescription[] }>()
 const emit = defineEmits<{ instead: [found: NonNullable<ProbeStep['instead']>] }>()
 const { t } = useI18n()
+const tell = useSentence()
 const endpoints = computed(() => {
   const byEndpoint = new Map<string, ProbeStep[]>()
   for (const step of props.report.steps) byEndpoint.set(step.endpoint, [...(byEndpoint.get(step.endpoint) ?? []), step])
@@ -29,6 +31,7 @@ const summary = computed(() =>
           <component :is="step.ok ? Check : X" class="mark" :size="14" role="img" :aria-label="step.ok ? t('attach.report.passed') : t('attach.report.failedStep')" />
           <span class="what">{{ t(`attach.steps.${step.step}`) }}</span>
           <Remedy v-if="step.code" :failure="{ code: step.code, message: step.text, hint: step.hint ?? '' }" />
+          <span v-else-if="step.sentence" class="text">{{ tell(step.sentence) }}</span>
           <span v-else class="text" lang="en">{{ step.text }} {{ step.hint }}</span>
           <Button v-if="step.instead" class="instead" size="s" @press="emit('instead', step.instead)">{{ t('attach.report.instead', { name: engines.find(({ id }) => id === step.instead?.engine)?.name }) }}</Button>
         </li>

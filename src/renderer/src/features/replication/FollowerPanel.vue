@@ -30,8 +30,6 @@ const props = defineProps<{
   leads: boolean
   /** Nobody leads, and the lag is the member's own backlog. */
   isOwnBacklog?: boolean
-  /** Its lag is not recorded. */
-  lacksChart?: boolean
 }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { t, locale } = useI18n()
@@ -75,12 +73,12 @@ async function save(kind: 'csv' | 'png'): Promise<void> {
       <p class="now"><span v-if="standing === 'silent'" class="silent">{{ silentText }}</span><Figure v-else-if="!leads" :value="shown" size="m" /></p>
       <p class="words"><span class="sign" aria-hidden="true" />{{ words }}</p>
       <p v-if="lag" class="by">{{ t('replication.by', { name: byName }) }} · {{ t(`replication.stages.${lag.stage}`) }} · {{ t(`replication.basis.${lag.basis}`) }}<template v-if="!isUnknown(lag.flow)"> · <span class="mono">{{ lag.flow }}</span></template></p>
-      <span v-if="!lacksChart" class="tools">
+      <span class="tools">
         <IconButton size="s" :label="t('page.exportPng', { what: chartLabel })" @press="save('png')"><Image :size="13" /></IconButton>
         <IconButton size="s" :label="t('page.exportCsv', { what: chartLabel })" @press="save('csv')"><Download :size="13" /></IconButton>
       </span>
     </header>
-    <div v-if="!lacksChart" class="chart">
+    <div class="chart">
       <p v-if="lines.length === 0" class="none">{{ loading ? t('page.loading') : t('replication.noPoints') }}</p>
       <TimeChart
         v-else ref="chart" :label="chartLabel" :series="lines" :from-ms="range.fromMs" :to-ms="range.toMs" :locale="locale" :moment-ms="momentMs" :ceiling-at-least="Math.max(ceiling ?? 0, CEILING_MIN[unit])"

@@ -6,7 +6,6 @@ import { DEFAULT_THRESHOLDS } from '../../../../core/observe'
 import { useDerivation, useTime } from '../../composables'
 import { sharedCeiling } from '../../composables/charts/points'
 import { useMarks } from '../../composables/charts/useMarks'
-import { useMoments } from '../../composables/moments/moments'
 import { useSteady } from '../../composables/moments/useSteady'
 import { Button, EmptyState } from '../../ui'
 import FollowerPanel from './FollowerPanel.vue'
@@ -16,8 +15,6 @@ const props = defineProps<{ clusterId: string; charts: PairCharts }>()
 const { t } = useI18n()
 const time = useTime()
 const derivation = useDerivation(() => props.clusterId)
-const whole = useMoments().derivationOf(props.clusterId)
-const lacksCharts = computed(() => props.charts.series.length === 0 && whole.value?.totals?.members.some(({ groups }) => groups > 1) === true)
 const isView = computed(() => derivation.value?.rule === 'last-view')
 const unit = computed(() => props.charts.unit)
 const range = computed(() => props.charts.range)
@@ -66,14 +63,14 @@ function toggle(id: string): void {
 {{ one.name }}
 </Button>
       </div>
-      <div class="panels" :class="{ bare: lacksCharts }">
+      <div class="panels">
         <FollowerPanel
           v-for="panel of panels" :key="panel.id" :name="panel.name" :lag="panel.lag" :by-name="panel.lag ? nameOf(panel.lag.by) : ''" :unit="unit" :lines="panel.lines" :ceiling="ceiling" :marks="marks"
           :loading="charts.isLoading" :range="range" :moment-ms="time.viewMs" :leads="panel.id === leaderId" :silent-after-ms="DEFAULT_THRESHOLDS.staleAfterMs"
-          :is-own-backlog="isView" :lacks-chart="lacksCharts" @seek="time.goTo"
+          :is-own-backlog="isView" @seek="time.goTo"
         />
       </div>
-      <p v-if="!lacksCharts" class="faint">{{ t('replication.hint') }}</p>
+      <p class="faint">{{ t('replication.hint') }}</p>
     </template>
   </div>
 </template>
@@ -84,6 +81,5 @@ function toggle(id: string): void {
 .leader { color: var(--text-2); }
 .choose { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-1); font-size: var(--text-s); color: var(--text-2); }
 .panels { display: grid; flex: 1; grid-auto-rows: 1fr; gap: var(--space-3); }
-.bare { flex: none; }
 @media (min-width: 900px) { .panels:has(> :nth-child(4)) { grid-template-columns: repeat(2, minmax(0, 1fr)); } }
 </style>

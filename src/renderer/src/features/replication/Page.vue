@@ -6,6 +6,7 @@ import { useClusterMoment, useDerivation, useFailure } from '../../composables'
 import { niceCeiling } from '../../composables/charts/points'
 import { provideCrosshair } from '../../composables/charts/useCrosshair'
 import { useSeries } from '../../composables/charts/useSeries'
+import { useMoments } from '../../composables/moments/moments'
 import SpanChoice from '../../composables/spans/SpanChoice.vue'
 import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
 import { FailureNotice, LoadingState, Segmented } from '../../ui'
@@ -16,13 +17,14 @@ import PrimaryView from './PrimaryView.vue'
 import RouteView from './RouteView.vue'
 import StoreView from './StoreView.vue'
 
-/** Without a leader there is a line for each pair of members, and all must fit one answer. */
+/** Without a leader, or with several, there is a line for each pair of members, and all must fit one answer. */
 const POINTS_MAX = { ofPair: 150, ofFollower: 900 } as const
 
 const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
 const tellFailure = useFailure()
 const derivation = useDerivation(() => props.clusterId)
+const whole = useMoments().derivationOf(props.clusterId)
 const { moment, status, failure: momentFailure } = useClusterMoment(() => props.clusterId)
 provideCrosshair()
 
@@ -35,7 +37,7 @@ const logUnit = computed<'entries' | 'bytes' | null>((before) => {
 const chosenUnit = ref<LagUnit | null>(null)
 const unit = computed({ get: () => chosenUnit.value ?? logUnit.value ?? 'entries', set: (value) => { chosenUnit.value = value } })
 const range = useTimeRange(spanMs, props.clusterId)
-const history = useSeries(props.clusterId, computed(() => [LAG_METRICS[unit.value]]), range, null, () => POINTS_MAX[derivation.value?.store ? 'ofPair' : 'ofFollower'])
+const history = useSeries(props.clusterId, computed(() => [LAG_METRICS[unit.value]]), range, null, () => POINTS_MAX[derivation.value?.store || whole.value?.totals ? 'ofPair' : 'ofFollower'])
 const charts = computed((): PairCharts => {
   const series = history.series.value ?? []
   const isLoading = history.series.value === null && !history.failure.value

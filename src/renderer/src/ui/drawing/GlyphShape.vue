@@ -30,7 +30,7 @@ const mark = computed(() => glyphMark(props.glyph, props.radius))
 .glyph-stopped .mark { fill: var(--state-unknown); stroke: var(--state-unknown); }
 .glyph-candidate .body { stroke: var(--state-risk); fill: var(--state-risk-soft); }
 .glyph-candidate .mark { stroke: var(--state-risk); }
-.glyph-learner .body, .glyph-observer .body, .glyph-witness .body { stroke-dasharray: 6 3; }
+.glyph-learner .body, .glyph-observer .body, .glyph-witness .body, .glyph-watcher .body { stroke-dasharray: 6 3; }
 .glyph-down .body { fill: var(--state-lost-soft); stroke: var(--state-lost); stroke-dasharray: 3 4; }
 .glyph-down .mark { stroke: var(--state-lost); stroke-width: 3; }
 .glyph-paused .body { fill: var(--state-unknown-soft); stroke: var(--state-unknown); stroke-dasharray: 8 3; }

@@ -25,7 +25,7 @@ export default {
       wan: 'Members far apart: wide limits, long waits. Your changes stay.', past: 'These are the rules of now. Go live to change them.',
     },
     columns: { condition: 'Condition', enabled: 'On', limit: 'Limit', pendingForMs: 'Fires after', resolveAfterMs: 'Resolves after', notify: 'Notify', reset: 'Undo your changes' },
-    units: { ms: 'ms', share: '%', entries: 'entries', days: 'days', changes: 'changes', bytes: 'MiB', count: '×' }, source: 'Source: {source}.',
+    units: { ms: 'ms', share: '%', entries: 'entries', days: 'days', changes: 'changes', s: 's', min: 'min', bytes: 'MiB', gib: 'GiB', mb: 'MB', count: '×' }, source: 'Source: {source}.',
     unavailable: 'The rules cannot be read', notChanged: 'The rule was not changed',
   },
   receivers: {

@@ -10,7 +10,7 @@ export default {
   columns: { members: 'Members', canLose: 'Can lose', behind: 'Behind', wrong: 'What is wrong' },
   marks: { leads: 'leads', claims: 'says that it leads', follows: 'follows', apart: 'does not follow', silent: 'says nothing' },
   detail: { said: 'What each member says of itself', saysNothing: 'says nothing of this group', cause: 'Likely cause', advice: 'What to do' },
-  scope: { label: 'Group shown', worst: 'The worst: {name}', all: 'Find another', noCharts: 'Lag over time is recorded only for members of a single group.' },
+  scope: { label: 'Group shown', worst: 'The worst: {name}', all: 'Find another', largestLag: 'Charts show a member’s largest lag in any group; with more than 100 groups, in the worst 100.' },
   filter: 'Filter by name', keys: 'Walk through the rows, and open one', none: 'none', stopped: 'stopped', noneMatch: 'Nothing matches the filter.',
   held: 'The order has changed. Rows keep their place until you leave the table.', single: 'This cluster has no list of groups at this moment',
   unavailable: 'The console cannot tell of this group', ofMember: 'It is a member of more groups. The list of groups tells of each.',

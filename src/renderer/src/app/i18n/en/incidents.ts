@@ -15,6 +15,6 @@ export default {
     week: 'The last 7 days',
     members: { label: 'Members in short', behind: 'Behind', flush: 'Flush p99', more: 'All {count} members' },
     coming: { title: 'What is coming', maintenance: 'Maintenance: {reason}', silence: 'A silence ends: {reason}', certificate: 'The certificate of {name} ends', noCertificate: 'No certificate ends within a year.', full: 'The database of {name} is full', none: 'No maintenance is planned.' },
-    report: { fact: '{name}: {text}', cluster: 'Cluster', began: 'Began', ended: 'Ended', lasts: 'not yet', writeless: 'Without writes', leaderless: 'Without a leader' },
+    report: { fact: '{name}: {text}', cluster: 'Cluster', began: 'Began', ended: 'Ended', lasts: 'not yet', writeless: 'Without writes', leaderless: 'Without a leader', noPrimary: 'Without a primary' },
   },
 }

@@ -27,7 +27,7 @@ export default {
       wan: '成员相距很远：阈值宽，等待长。你的更改会保留。', past: '这是当前的规则。回到实时才能更改。',
     },
     columns: { condition: '条件', enabled: '启用', limit: '阈值', pendingForMs: '触发等待', resolveAfterMs: '解除等待', notify: '通知', reset: '撤销你的更改' },
-    units: { ms: '毫秒', share: '%', entries: '条', days: '天', changes: '次', bytes: 'MiB', count: '×' }, source: '来源：{source}。',
+    units: { ms: '毫秒', share: '%', entries: '条', days: '天', changes: '次', s: '秒', min: '分钟', bytes: 'MiB', gib: 'GiB', mb: 'MB', count: '×' }, source: '来源：{source}。',
     unavailable: '无法读取规则', notChanged: '规则未能更改',
   },
   receivers: {

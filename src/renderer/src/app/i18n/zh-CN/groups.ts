@@ -7,7 +7,7 @@ export default {
   columns: { members: '成员', canLose: '可失去', behind: '落后', wrong: '问题' },
   marks: { leads: '正在领导', claims: '自称领导者', follows: '正在跟随', apart: '没有跟随', silent: '没有消息' },
   detail: { said: '各成员的自述', saysNothing: '没有提到此组', cause: '可能的原因', advice: '该怎么做' },
-  scope: { label: '显示的组', worst: '最差的：{name}', all: '查找其他组', noCharts: '只有仅属于一个组的成员才会记录延迟历史。' },
+  scope: { label: '显示的组', worst: '最差的：{name}', all: '查找其他组', largestLag: '图表显示成员在各组中的最大延迟；超过 100 个组时，只统计最差的 100 个。' },
   filter: '按名称筛选', keys: '在各行间移动，并打开一行', none: '无', stopped: '已停止', noneMatch: '没有符合筛选条件的项。',
   held: '顺序已改变。离开表格之前，各行保持原位。', single: '此集群此刻没有组列表',
   unavailable: '控制台无法提供此组的信息', ofMember: '它还属于更多的组。组列表中有每个组的信息。',

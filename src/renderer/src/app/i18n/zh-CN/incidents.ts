@@ -18,6 +18,6 @@ export default {
     week: '最近 7 天',
     members: { label: '成员概况', behind: '落后', flush: '刷盘 p99', more: '全部 {count} 个成员' },
     coming: { title: '即将到来', maintenance: '维护：{reason}', silence: '静默结束：{reason}', certificate: '{name} 的证书到期', noCertificate: '一年内没有证书到期。', full: '{name} 的数据库将写满', none: '没有计划中的维护。' },
-    report: { fact: '{name}：{text}', cluster: '集群', began: '开始', ended: '结束', lasts: '尚未结束', writeless: '无法写入时长', leaderless: '无领导者时长' },
+    report: { fact: '{name}：{text}', cluster: '集群', began: '开始', ended: '结束', lasts: '尚未结束', writeless: '无法写入时长', leaderless: '无领导者时长', noPrimary: '无主节点时长' },
   },
 } satisfies Translated<typeof english>

@@ -9,7 +9,7 @@ export default {
   },
   drawing: {
     roles: {
-      leader: '领导者', follower: '跟随者', candidate: '候选者', learner: '学习者', observer: '观察者', witness: '见证者', primary: '主节点', standby: '备库',
+      leader: '领导者', follower: '跟随者', candidate: '候选者', learner: '学习者', observer: '观察者', witness: '见证者', watcher: '监视者', primary: '主节点', standby: '备库',
       replica: '副本', deposed: '已被取代', stopped: '已停止', killed: '已强制终止', down: '停机', damaged: '已损坏', refilling: '重新填充中', paused: '已暂停', unknown: '未知',
       head: '链头', middle: '中继', tail: '链尾', backup: '备份节点', alone: '唯一成员', joining: '正在加入', 'left-out': '已移出',
     },
@@ -45,7 +45,7 @@ export default {
     members: '成员', links: '各方向的链路', linksOf: '从 {name} 出发的链路', more: '其他', neverHeard: '自控制台启动以来从未收到其消息。', linkUnseen: '没有成员测量此方向。',
     drawer: { node: '{name} 的陈述', link: '{from} 与 {to}' },
     columns: { name: '成员', role: '角色', epoch: '纪元', state: '状态', domain: '故障域', endpoint: '端点', age: '上次收到', from: '从', to: '到', rtt: '往返时间', bytes: '流量', messages: '消息' },
-    reachability: { ok: '有应答', refused: '拒绝连接', timeout: '应答超时', 'auth-failed': '凭据被拒绝', 'tunnel-down': '隧道中断', stopped: '进程已停止', ended: '进程未运行', damaged: '数据已损坏', unknown: '未知' },
+    reachability: { ok: '有应答', refused: '拒绝连接', timeout: '应答超时', 'auth-failed': '需要有效的凭据', 'tunnel-down': '隧道中断', stopped: '进程已停止', ended: '进程未运行', damaged: '数据已损坏', unknown: '未知' },
     paths: { process: '经由进程询问', direct: '直接询问', ssh: '经由 SSH 询问', simulated: '模拟' },
     said: {
       heading: '{name} 自己的陈述', role: '角色', epoch: '纪元', leader: '领导者', members: '成员', first: '首条日志', applied: '已应用', committed: '提交索引', persisted: '已落盘', last: '末条日志',
