@@ -63,5 +63,5 @@ export const clustersContract = {
   'clusters.view': call<ClusterView>()(v.object({ clusterId }), []),
   'clusters.watch': stream<readonly ClusterInfo[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
   /** All clusters: first as they are, then what changes. A receiver that missed a change has to open the stream again. */
-  'clusters.views': stream<ViewChange>()(v.object({}), { policy: 'drop-oldest', itemsMax: 4_096 }),
+  'clusters.views': stream<ViewChange>()(v.object({}), { policy: 'drop-oldest', itemsMax: 4_096, inFlightMax: 128 }),
 } as const

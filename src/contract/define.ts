@@ -25,6 +25,8 @@ export interface StreamDefinition<Schema extends GenericSchema = GenericSchema, 
     /** What happens when the receiver is slow: `coalesce` keeps the newest per key, `drop-oldest` counts what it drops. */
     readonly policy: 'coalesce' | 'drop-oldest'
     readonly itemsMax: number
+    /** How many items may be sent before the receiver confirms one, if a stream is so busy that the usual limit would hold it up. */
+    readonly inFlightMax?: number
   }
   /** Type only; never present at run time. */
   readonly payload?: Payload

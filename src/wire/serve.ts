@@ -163,8 +163,8 @@ class Connection {
     }
     const definition = parsed.value.definition as StreamDefinition
     const queue = createStreamQueue({
-      ...definition.queue,
       inFlightMax: this.limits.streamItemsInFlightMax,
+      ...definition.queue,
       send: (payload, dropped) => this.send(dropped > 0 ? { t: 'item', id: streamId, payload, dropped } : { t: 'item', id: streamId, payload }),
     })
     const stream: OpenStream = { queue, ended: false, release: null }

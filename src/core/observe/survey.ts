@@ -328,7 +328,18 @@ export function spareAmong(electorates: readonly Electorate[], ids: ReadonlySet<
   return Math.min(...electorates.map((each) => each.ids.filter((id) => ids.has(id)).length - each.needed))
 }
 
+/** By moment, its last survey: deriving, finding events and remembering all ask for the same. */
+const surveys = new WeakMap<ClusterMoment, Survey>()
+
 export function surveyOf(moment: ClusterMoment, nowMs: number, thresholds: Thresholds, lost: Survey['lost'] = new Map()): Survey {
+  const last = surveys.get(moment)
+  if (last?.nowMs === nowMs && last.thresholds === thresholds && last.lost.size + lost.size === 0) return last
+  const survey = surveyed(moment, nowMs, thresholds, lost)
+  surveys.set(moment, survey)
+  return survey
+}
+
+function surveyed(moment: ClusterMoment, nowMs: number, thresholds: Thresholds, lost: Survey['lost']): Survey {
   const asked = { moment, nowMs, thresholds, rosterOf: rosterFinder(), rosterTexts: new Map<Roster, string>() }
   const configuration = newestConfiguration(asked)
   const voices = voicesOf(moment, nowMs, thresholds.staleAfterMs, configuration?.members ?? authoritativeMembers(asked))

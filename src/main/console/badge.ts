@@ -12,3 +12,33 @@ export function badgeOf(alerts: readonly AlertState[], clusters: readonly (Clust
   const worst = WORST_FIRST.find((each) => states.some((state) => state === each || (each === 'unknown' && (state === 'starting' || state === 'behind'))))
   return { firing, worst: worst ?? 'unknown' }
 }
+
+/** Tells the badge when it changes. Computing it walks all clusters, so a cluster that settles as it was before does not cause that. */
+export class BadgeKeeper {
+  private readonly compute: () => Badge
+  private readonly tell: (badge: Badge) => void
+  /** By cluster: what the badge takes of its last derivation. */
+  private readonly standings = new Map<string, string>()
+  private told: Badge | null = null
+
+  constructor(compute: () => Badge, tell: (badge: Badge) => void) {
+    this.compute = compute
+    this.tell = tell
+  }
+
+  settled({ clusterId, state, need }: ClusterDerivation): void {
+    if (this.standings.get(clusterId) === `${state} ${need}`) return
+    this.standings.set(clusterId, `${state} ${need}`)
+    this.renew()
+  }
+
+  /** A cluster came, went or was paused. The next one that settles renews the badge. */
+  listChanged(): void {
+    this.standings.clear()
+  }
+
+  renew(): void {
+    const badge = this.compute()
+    if (this.told?.firing !== badge.firing || this.told.worst !== badge.worst) this.tell((this.told = badge))
+  }
+}

@@ -89,7 +89,17 @@ export class Recorder {
     this.tellStatus()
   }
 
-  settled({ moment, observations, events, derivation }: Settled): void {
+  /** Its events, alerts and incidents cost one wait for the disk. */
+  settled(settled: Settled): void {
+    this.together(() => this.take(settled))
+  }
+
+  /** What `work` records reaches the disk at its end, and then those who watch alerts hear of it. */
+  together(work: () => void): void {
+    this.health.together(() => (this.history === null ? work() : this.history.together(work)))
+  }
+
+  private take({ moment, observations, events, derivation }: Settled): void {
     const { clusterId } = moment
     for (const observation of observations) {
       this.backfill?.heard(observation)
@@ -101,7 +111,7 @@ export class Recorder {
     if (!this.given.cluster(clusterId)?.paused) this.history?.recordEvents(events.map(recordedEvent))
     // A console that is behind knows nothing new: no alert begins or ends by that.
     if (derivation.state === 'behind') return
-    const withHosts = { ...derivation, issues: withHostIssues(derivation.issues, moment, this.given.hosts(clusterId), this.health.thresholds(clusterId)) }
+    const withHosts = { ...derivation, issues: withHostIssues(derivation.issues, moment, this.given.hosts(clusterId), this.given.thresholds(clusterId)) }
     const lab = this.given.lab(clusterId)
     if (lab !== null && isUnderWay(lab.operation)) this.given.onPlanned(clusterId)
     this.sentences.set(clusterId, derivation.sentence)

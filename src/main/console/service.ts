@@ -15,7 +15,7 @@ import type { Handlers } from '../../wire/handlers'
 import { serveChannel } from '../../wire/serve'
 import { openAllowedCommands } from './allowed-commands'
 import { inBackground } from './background'
-import { badgeOf } from './badge'
+import { BadgeKeeper, badgeOf } from './badge'
 import { clusterHandlers } from './cluster-handlers'
 import { conflictHandlers } from './conflicts'
 import { transactionHandlers } from './transactions'
@@ -29,7 +29,7 @@ import { takeUpNotices } from './left-notices'
 import { listSandboxes } from './listed-sandboxes'
 import { createLive, watchForSleep, type Live, type Settled, type SleepWatch } from './live'
 import { Metrics } from './metrics'
-import type { Badge, ConsoleOptions } from './options'
+import type { ConsoleOptions } from './options'
 import { takeUpOldRecords } from './engines-file'
 import type { Probes } from './probe'
 import { openProbes } from './probe-handlers'
@@ -106,7 +106,8 @@ export class ConsoleService {
   /** Of the windows and commands that are connected. */
   readonly channels = new Set<Channel>()
   private readonly tunnels = (via: string, sshConfig: string | null): Tunnels => new Tunnels(this.hosts.network(sshConfig), via)
-  private badge: Badge | null = null
+  private readonly badge = new BadgeKeeper(
+    () => badgeOf(this.recorder.health.open(), this.registry.list().flatMap(({ id, paused }) => (paused ? [] : [this.live.told(id)]))), (badge) => this.options.onBadge?.(badge))
   private commandSocket: CommandSocket | null = null
   private secretStore: SystemStatus['secretStore'] = 'system'
   private stopping: Promise<void> | null = null
@@ -131,7 +132,7 @@ export class ConsoleService {
     })
     const list = this.document('clusters.json', registrySchema, { version: 2, clusters: [] }, 'notice.clusters-set-aside')
     this.fresh = list.isNew
-    this.registry = createRegistry(list, () => this.lists.publish(this.registry.list()))
+    this.registry = createRegistry(list, () => { this.badge.listChanged(); this.lists.publish(this.registry.list()) })
     takeUpOldRecords(this.document('engines.json', oldRecordsSchema, { engines: [] }, 'notice.engines-set-aside'), this.directory.file('engines.json'), this.registry)
     this.recorder = new Recorder({
       options, directory: directory.path, notices: this.notices, settings: () => this.settings.get(), thresholds: (clusterId) => this.thresholds(clusterId),
@@ -140,7 +141,7 @@ export class ConsoleService {
       lab: (clusterId) => this.sandbox.cluster(clusterId)?.state() ?? null, onPlanned: (clusterId) => this.live.planned(clusterId),
       hosts: (clusterId) => this.usedHosts.wordsOn(clusterId), cluster: (clusterId) => this.registry.get(clusterId),
     })
-    this.recorder.health.onChange(() => this.tellBadge())
+    this.recorder.health.onChange(() => this.badge.renew())
     this.live = createLive({ nowMs, zonesOf: this.registry.zonesOf, delayMs: () => this.sleep.delayMs(), thresholds: (clusterId) => this.thresholds(clusterId), onSettled: (settled) => this.settled(settled) })
     this.desk = createQuestionDesk(openAllowedCommands(directory.path, nowMs), openKeptSecrets(directory.path, options.secrets, options))
     this.hosts = new Hosts({
@@ -158,7 +159,7 @@ export class ConsoleService {
       viewOf: this.live.toldView, recorded: (query) => this.recorder.series(query),
     })
     this.usedHosts = this.openUsedHosts()
-    this.sleep = watchForSleep({ nowMs, onBeat: () => { this.recorder.health.tick(); this.live.tick(); holdYoungHeap() }, onGap: (fromMs, toMs) => this.slept(fromMs, toMs) })
+    this.sleep = watchForSleep({ nowMs, onBeat: () => { this.recorder.health.tick(); this.recorder.together(this.live.tick); holdYoungHeap() }, onGap: (fromMs, toMs) => this.slept(fromMs, toMs) })
     this.roaming = followNetworks(this.hosts, this.usedHosts)
     this.handlers = this.assemble()
     log.info(`The console keeps its data in ${directory.path}.`)
@@ -315,15 +316,7 @@ export class ConsoleService {
   private settled(settled: Settled): void {
     if (!this.registry.get(settled.moment.clusterId)) return
     this.recorder.settled(settled)
-    if (settled.changed) this.tellBadge()
-  }
-
-  /** Figures for the tray, when they change. */
-  private tellBadge(): void {
-    const badge = badgeOf(this.recorder.health.open(), this.registry.list().flatMap(({ id, paused }) => (paused ? [] : [this.live.told(id)])))
-    if (this.badge?.firing === badge.firing && this.badge.worst === badge.worst) return
-    this.badge = badge
-    this.options.onBadge?.(badge)
+    if (settled.changed) this.badge.settled(settled.derivation)
   }
 
   private sandboxChanged(state: SandboxState): void {

@@ -1,5 +1,5 @@
 /** Pages of a member's HTTP port, read with the cluster's certificates and through its tunnel. Redirects are never followed. */
-import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http'
+import { Agent as HttpAgent, request as httpRequest } from 'node:http'
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https'
 import { TLSSocket, type DetailedPeerCertificate } from 'node:tls'
 import { gunzipSync } from 'node:zlib'
@@ -51,15 +51,36 @@ export class PageReader {
 
   /** Rejects unless the whole page came in time and within the limit. `question` is posted, for servers that take their questions so. */
   async get(path: string, timeoutMs: number, question?: { readonly body: string; readonly headers: Readonly<Record<string, string>> }): Promise<Page> {
-    const { auth, token } = this.#options
+    const { auth, token, bytesMax = ANSWER_BYTES_MAX } = this.#options
     const options = {
-      agent: this.#agent, socketPath: this.#socketPath, method: question ? 'POST' : 'GET', signal: AbortSignal.timeout(Math.max(0, Math.ceil(timeoutMs))),
+      agent: this.#agent, socketPath: this.#socketPath, method: question ? 'POST' : 'GET',
       headers: { 'accept-encoding': 'gzip', ...(token !== undefined && { authorization: `Bearer ${token}` }), ...question?.headers }, ...(auth && { auth: `${auth.user}:${auth.password}` }),
     }
-    const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-      (this.#isSecure ? httpsRequest : httpRequest)(`${this.#isSecure ? 'https' : 'http'}://${this.#endpoint}${path}`, options, resolve).on('error', reject).on('close', () => { reject(new Error('the connection ended before the answer did')) }).end(question?.body)
+    const request = (this.#isSecure ? httpsRequest : httpRequest)(`${this.#isSecure ? 'https' : 'http'}://${this.#endpoint}${path}`, options)
+    let timer: NodeJS.Timeout | undefined
+    const whole = new Promise<Omit<Page, 'text'> & { readonly body: Buffer; readonly isPacked: boolean }>((resolve, reject) => {
+      const stop = (error: Error): void => {
+        reject(error)
+        request.destroy()
+      }
+      // AbortSignal.timeout would wake the process and make an error for each page, long after the page has come.
+      timer = setTimeout(() => { stop(Object.assign(new Error('The operation was aborted'), { name: 'AbortError', code: 'ABORT_ERR' })) }, Math.max(0, timeoutMs)).unref()
+      request.on('error', reject).on('response', (answer) => {
+        const head = { status: answer.statusCode ?? 0, dateMs: Date.parse(answer.headers.date ?? ''), certificateEndsAtMs: chainEndOf(answer.socket), isPacked: answer.headers['content-encoding'] === 'gzip' }
+        const parts: Buffer[] = []
+        let bytes = 0
+        answer.on('error', reject).on('end', () => { resolve({ ...head, body: Buffer.concat(parts) }) }).on('data', (part: Buffer) => {
+          if ((bytes += part.length) > bytesMax) stop(new TroubleError(tooLarge(this.#endpoint, bytesMax)))
+          else parts.push(part)
+        })
+        request.off('close', endedEarly)
+      }).on('close', endedEarly).end(question?.body)
+      function endedEarly(): void {
+        reject(new Error('the connection ended before the answer did'))
+      }
     })
-    return { status: answer.statusCode ?? 0, dateMs: Date.parse(answer.headers.date ?? ''), certificateEndsAtMs: chainEndOf(answer.socket), text: await this.#textOf(answer) }
+    const { body, isPacked, ...head } = await whole.finally(() => { clearTimeout(timer) })
+    return { ...head, text: (isPacked ? gunzipSync(body, { maxOutputLength: bytesMax }) : body).toString('utf8') }
   }
 
   /** The same for a page that one can do without: null if it did not come, for whatever reason. */
@@ -69,19 +90,6 @@ export class PageReader {
 
   close(): void {
     this.#agent.destroy()
-  }
-
-  async #textOf(answer: IncomingMessage): Promise<string> {
-    const { bytesMax = ANSWER_BYTES_MAX } = this.#options
-    const parts: Buffer[] = []
-    let bytes = 0
-    for await (const part of answer as AsyncIterable<Buffer>) {
-      bytes += part.length
-      if (bytes > bytesMax) throw new TroubleError(tooLarge(this.#endpoint, bytesMax))
-      parts.push(part)
-    }
-    const body = Buffer.concat(parts)
-    return (answer.headers['content-encoding'] === 'gzip' ? gunzipSync(body, { maxOutputLength: bytesMax }) : body).toString('utf8')
   }
 }
 

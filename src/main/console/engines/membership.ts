@@ -3,7 +3,7 @@
  * member knows only its own member list; this remembers them, and lets a member go only on a majority's word, or on the user's if the
  * engine has no agreed list.
  */
-import { crc32, utf8Encode } from '../../../core/base'
+import { crc32, diff, utf8Encode } from '../../../core/base'
 import type { ExpectedMember } from '../../../core/observation'
 import { MEMBERS_MAX, REMOVED_MAX } from './limits'
 
@@ -193,5 +193,5 @@ export function afterAnswer(membership: Membership, answer: Heard, forgetsMember
   }
   const unheard = answer.members === null || membership.removed.includes(answer.memberId)
   const next = forgetsMembers ? withAdded(located, answer) : unheard ? located : withList(located, answer.memberId, answer.members ?? [])
-  return JSON.stringify(next) === JSON.stringify(membership) ? membership : next
+  return diff(membership, next) === undefined ? membership : next
 }

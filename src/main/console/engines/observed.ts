@@ -28,6 +28,9 @@ export interface ObservedClusterOptions {
   readonly onMembership?: (membership: Membership) => void
 }
 
+const rollOf = (membership: Membership, { forgetsMembers }: Engine) => ({ expected: expectedOf(membership, forgetsMembers), targets: targetsOf(membership), known: knownIn(membership) })
+type Roll = ReturnType<typeof rollOf>
+
 export class ObservedCluster {
   readonly #options: ObservedClusterOptions
   readonly #members = new Map<string, Member & { readonly isTrusted: boolean }>()
@@ -39,12 +42,15 @@ export class ObservedCluster {
   readonly #hintTriedAtMs = new Map<string, number>()
   readonly #trails: Trails
   #membership: Membership
+  /** What follows from the membership. Each answer needs it, and it rarely changes. */
+  #roll: Roll
   #closed = false
 
   constructor(options: ObservedClusterOptions) {
     this.#options = options
     this.#trails = new Trails(options.engine.id)
     this.#membership = options.membership ?? newMembership(options.target.endpoints)
+    this.#roll = rollOf(this.#membership, options.engine)
   }
 
   get tls(): TlsMaterial | null {
@@ -56,7 +62,7 @@ export class ObservedCluster {
   }
 
   get expected(): readonly ExpectedMember[] {
-    return expectedOf(this.#membership, this.#options.engine.forgetsMembers)
+    return this.#roll.expected
   }
 
   /** With its version once a member has told it. */
@@ -75,7 +81,7 @@ export class ObservedCluster {
 
   /** One round. A member that is still being asked is waited for, not asked again. */
   async observeAll(): Promise<readonly NodeObservation[]> {
-    const targets = [...targetsOf(this.#membership), ...this.#dueHints()]
+    const targets = [...this.#roll.targets, ...this.#dueHints()]
     this.#forgetUnused(targets)
     const told = await Promise.all(targets.map((target) => this.#observe(target)))
     const byNode = new Map(told.map((observation) => [observation.nodeId, observation]))
@@ -114,7 +120,7 @@ export class ObservedCluster {
   #dueHints(): Place[] {
     const hinted = new Set([...this.#named.values()].flatMap(({ hints = [] }) => hints).slice(0, MEMBERS_MAX))
     for (const endpoint of this.#hintTriedAtMs.keys()) if (!hinted.has(endpoint)) this.#hintTriedAtMs.delete(endpoint)
-    const isNew = (endpoint: string): boolean => memberAt(knownIn(this.#membership), endpoint) === undefined && !this.#membership.given.map(canonical).includes(canonical(endpoint))
+    const isNew = (endpoint: string): boolean => memberAt(this.#roll.known, endpoint) === undefined && !this.#membership.given.map(canonical).includes(canonical(endpoint))
     const isDue = (endpoint: string): boolean => this.#asking.has(endpointId(endpoint)) || this.#options.nowMs() - (this.#hintTriedAtMs.get(endpoint) ?? -Infinity) >= HINT_RETRY_MS
     return [...hinted].filter((endpoint) => isNew(endpoint) && isDue(endpoint) && isDialable(endpoint)).map((endpoint) => ({ nodeId: endpointId(endpoint), name: endpoint, endpoint, memberId: null }))
   }
@@ -144,17 +150,17 @@ export class ObservedCluster {
   /** While a stranger was asked in vain, another member may have told whose endpoint it is. */
   #whose(target: Place): Place {
     if (target.memberId !== null) return target
-    return targetsOf(this.#membership).find((each) => each.endpoint === target.endpoint) ?? target
+    return this.#roll.targets.find((each) => each.endpoint === target.endpoint) ?? target
   }
 
   async #askAt(target: Place, timeoutMs: number): Promise<AskOutcome> {
     if (target.endpoint === '') {
-      const unclaimed = targetsOf(this.#membership).flatMap(({ memberId, endpoint }) => (memberId === null ? [endpoint] : []))
+      const unclaimed = this.#roll.targets.flatMap(({ memberId, endpoint }) => (memberId === null ? [endpoint] : []))
       return { ok: false, trouble: trouble('unreachable', 'unknown', 'dns', `${target.name} announces no address for clients.`,
         unclaimed.length > 0 ? `It may be the one at ${unclaimed.join(' or ')}, where no member has answered.` : 'It may be down, or may not have joined yet. If it has an address, give that beside the others.') }
     }
     const member = this.#memberAt(target.endpoint)
-    const outcome = await member.ask(timeoutMs, knownIn(this.#membership))
+    const outcome = await member.ask(timeoutMs, this.#roll.known)
     return member.isTrusted || outcome.ok || outcome.trouble.step !== 'auth' ? outcome : { ok: false, trouble: notVouched(target.endpoint) }
   }
 
@@ -196,6 +202,7 @@ export class ObservedCluster {
   #keep(next: Membership): void {
     if (next === this.#membership) return
     this.#membership = next
+    this.#roll = rollOf(next, this.#options.engine)
     const ids = new Set(this.expected.map((member) => member.id))
     for (const known of [this.#latest, this.#named]) for (const id of known.keys()) if (!ids.has(id)) known.delete(id)
     this.#trails.keepOnly(ids)

@@ -2,8 +2,8 @@
 import type { EngineRule } from '../../../contract/engines'
 import { isRinging, membersOf, type AlertMember, type AlertRule, type AlertState, type healthContract } from '../../../contract/health'
 import { quietUntilMs, type Silence, type silencesContract } from '../../../contract/silences'
-import { fail, ok, type Result } from '../../../core/base'
-import type { ClusterDerivation, HealthIssue, Thresholds } from '../../../core/observe'
+import { diff, fail, ok, type Result } from '../../../core/base'
+import { DEFAULT_THRESHOLDS, type ClusterDerivation, type HealthIssue, type Thresholds } from '../../../core/observe'
 import type { CommonErrorCode } from '../../../contract/define'
 import type { Handlers } from '../../../wire/handlers'
 import { amend, EMPTY_BOOK, reopenBook, stepAlerts, type AlertBook } from './alerts'
@@ -60,6 +60,10 @@ export class Health {
   private readonly members = new Map<string, readonly AlertMember[]>()
   /** The silences that the open alerts were last held against. */
   private inForce: readonly Silence[]
+  /** By the rules of a cluster, which are another map after each change. */
+  private readonly lastThresholds = new WeakMap<object, { readonly base: Thresholds; readonly thresholds: Thresholds }>()
+  /** Null outside of `together`. */
+  private gathered: { hasChanged: boolean } | null = null
 
   /** Takes up the alerts that were open when the console last ran; they are not notified again. */
   constructor(ports: HealthPorts) {
@@ -148,16 +152,33 @@ export class Health {
     this.changed()
   }
 
+  /** Listeners hear of all changes of `work` once, at its end. Each of them walks the alerts of all clusters. */
+  together(work: () => void): void {
+    if (this.gathered !== null) return work()
+    const gathered = (this.gathered = { hasChanged: false })
+    try {
+      work()
+    } finally {
+      this.gathered = null
+      if (gathered.hasChanged) this.changed()
+    }
+  }
+
   /** Pending and firing alerts, the gravest first. */
   open(clusterId?: string): readonly AlertState[] {
     const books = clusterId === undefined ? [...this.books.values()] : [this.books.get(clusterId) ?? EMPTY_BOOK]
     return books.flatMap((book) => [...book.open.values()].map(({ alert }) => alert)).sort(gravestFirst)
   }
 
-  /** What to derive with, so that issues appear at the limits of the rules. */
-  thresholds(clusterId: string, base?: Thresholds): Thresholds {
-    const rules = [...this.rules.of(clusterId).values()]
-    return { ...thresholdsOf(rules, base), ...engineLimits(this.ports.engineRules(clusterId), rules) }
+  /** What to derive with, so that issues appear at the limits of the rules. The very same object while nothing in it changes. */
+  thresholds(clusterId: string, base = DEFAULT_THRESHOLDS): Thresholds {
+    const byCode = this.rules.of(clusterId)
+    const last = this.lastThresholds.get(byCode)
+    if (last !== undefined && diff(last.base, base) === undefined) return last.thresholds
+    const rules = [...byCode.values()]
+    const thresholds = { ...thresholdsOf(rules, base), ...engineLimits(this.ports.engineRules(clusterId), rules) }
+    this.lastThresholds.set(byCode, { base, thresholds })
+    return thresholds
   }
 
   /** The rule as it holds for a cluster; null if no rule has this code. */
@@ -235,6 +256,7 @@ export class Health {
   }
 
   private changed(): void {
-    for (const listener of this.listeners) listener()
+    if (this.gathered !== null) this.gathered.hasChanged = true
+    else for (const listener of this.listeners) listener()
   }
 }

@@ -104,6 +104,11 @@ export class History {
     return () => this.statusListeners.delete(listener)
   }
 
+  /** Events, alerts and incidents that `work` records reach the disk together, before this returns. */
+  together(work: () => void): void {
+    this.keeper.together(work)
+  }
+
   /** Takes an observation, and the samples in it. Of a member with many groups, only the groups of `withFigures` are kept with their figures. */
   record(observation: NodeObservation, withFigures: ReadonlySet<string> = new Set()): void {
     const crowds = this.crowds.get(observation.clusterId) ?? new Crowds()

@@ -42,6 +42,7 @@ export class Keeper {
   private retryAtMs = Number.NEGATIVE_INFINITY
   private closed = false
   private replacing = false
+  private isGathering = false
   private bytesMax: number | null = null
   private identity: string | null = null
   private flushedAtMs = Number.NEGATIVE_INFINITY
@@ -72,7 +73,19 @@ export class Keeper {
     this.hasNews = true
     this.outbox.push(write)
     if (this.outbox.length > HISTORY_LIMITS.pendingWritesMax) this.outbox.shift()
-    return this.isResting() ? false : this.attempt(() => this.drain())
+    return !this.isGathering && !this.isResting() && this.attempt(() => this.drain())
+  }
+
+  /** Gathers the durable writes of `work` into one transaction, which is on the disk when this returns. */
+  together(work: () => void): void {
+    if (this.isGathering) return work()
+    this.isGathering = true
+    try {
+      work()
+    } finally {
+      this.isGathering = false
+      if (this.outbox.length > 0 && !this.closed && !this.isResting()) this.attempt(() => this.drain())
+    }
   }
 
   read<Value>(work: (stores: Stores) => Value): Result<Value, 'unavailable'> {

@@ -74,8 +74,9 @@ function costInWords({ requests }: Case['cost']): Sentence | null {
   return words(failed > 0 ? 'incident.cost.failed' : count > 0 ? 'incident.cost.waited' : 'incident.cost.none', { count, failed })
 }
 
+/** A case changes in place, so the card gets copies of what may change. */
 export function cardOf(kept: Case): Incident {
-  const { id, clusterId, sinceMs, untilMs, head, faultIds, alertIds, cost, parts, counts, isSilenced, times, unseenMs } = structuredClone(kept)
+  const { id, clusterId, sinceMs, untilMs, head, faultIds, alertIds, cost, parts, counts, isSilenced, times, unseenMs } = kept
   const what = [
     head.sentence,
     times > 1 ? words(head.family === 'network' ? 'incident.flaps' : 'incident.repeats', { count: times }) : null,
@@ -86,7 +87,7 @@ export function cardOf(kept: Case): Incident {
     kept.isCutShort && untilMs !== null ? words('incident.cut-short') : null,
   ]
   return {
-    id, clusterId, sinceMs, untilMs, need: kept.needsYou ? 'needs-you' : 'watch', cause: head.cause, nodeIds: head.nodeIds, faultIds, alertIds, what: what.filter((each) => each !== null),
-    likelyCause: head.likelyCause, advice: head.advice, cost, parts: parts.sort((one, other) => one.atMs - other.atMs), counts, isSilenced,
+    id, clusterId, sinceMs, untilMs, need: kept.needsYou ? 'needs-you' : 'watch', cause: head.cause, nodeIds: [...head.nodeIds], faultIds: [...faultIds], alertIds: [...alertIds], what: what.filter((each) => each !== null),
+    likelyCause: head.likelyCause, advice: head.advice, cost: { ...cost, requests: cost.requests && { ...cost.requests } }, parts: parts.toSorted((one, other) => one.atMs - other.atMs), counts: { ...counts }, isSilenced,
   }
 }

@@ -100,6 +100,23 @@ describe('live', () => {
     expect([settled.at(-1)?.derivation.state, viewsIn(9)]).toEqual(['unknown', 3])
   })
 
+  it('sends a window nothing between the rounds of a calm cluster, while alerts still hear that it is watched; a new limit counts at once', () => {
+    let thresholds = thresholdsFor(5_000)
+    live.close()
+    live = createLive({ nowMs: Date.now, delayMs: () => 0, thresholds: () => thresholds, onSettled: (each) => settled.push(each) })
+    live.expected('c', ['n1', 'n2', 'n3'].map((id) => ({ id, name: id, endpoint: id, voter: true })))
+    round('n1', 1n)
+    const changes: unknown[] = []
+    live.watch((change) => changes.push(change))
+    vi.advanceTimersByTime(3_000)
+    live.tick()
+    expect([changes.length, settled.at(-1)?.derivation.atMs]).toEqual([1, Date.now()])
+    thresholds = { ...thresholds, highLatencyMs: 7 }
+    vi.advanceTimersByTime(3_000)
+    live.tick()
+    expect(changes.slice(1)).toMatchObject([{ patch: { thresholds: { highLatencyMs: [7] } } }])
+  })
+
   it('blames no member for its own delay: what it knew stays, marked as old', () => {
     round('n1', 1n)
     vi.advanceTimersByTime(10_000)

@@ -13,6 +13,8 @@ const GATHER_MS = 40
 const RENEW_AFTER_MS = 1_050
 /** The same for a cluster that is well and rarely asked. Alerts and incidents take 5 s without a view for a time in which nobody watched. */
 const RENEW_CALM_AFTER_MS = 2_600
+/** Up to this age, the view of such a cluster is passed on to them as it is. */
+const CALM_HOLDS_MS = 10_000
 
 export interface Settled {
   readonly moment: ClusterMoment
@@ -44,6 +46,8 @@ interface Entry {
   changed: boolean
   /** The last view came of new answers. */
   isAnswered?: boolean
+  /** When the cluster was last passed to `onSettled`. */
+  settledAtMs: number
   earlier: Earlier
   /** As it was last told to those who watch; null if it was not told yet. */
   view: ClusterView | null
@@ -51,7 +55,7 @@ interface Entry {
 }
 
 const unheard = (clusterId: string, atMs: number): Entry => ({
-  moment: { clusterId, atMs, expected: [], observations: [] }, told: null, pending: [], changed: false, earlier: NOTHING_EARLIER, view: null, timer: null,
+  moment: { clusterId, atMs, expected: [], observations: [] }, told: null, pending: [], changed: false, settledAtMs: atMs, earlier: NOTHING_EARLIER, view: null, timer: null,
 })
 
 /** As far as the members were heard: what they say now may still wait to be read. */
@@ -73,17 +77,27 @@ function settle(entry: Entry, options: Omit<LiveOptions, 'onSettled'>): Settled 
   const { moment, thresholds } = whole
   const view = viewOf(whole, options.nowMs())
   const events = observations.length > 0 ? eventsBetween(told, moment, thresholds, earlier) : []
-  Object.assign(entry, { timer: null, pending: [], changed: false, isAnswered: observations.length > 0, earlier: remember(earlier, moment, thresholds), view, told: observations.length > 0 ? moment : told } satisfies Partial<Entry>)
+  Object.assign(entry, { timer: null, pending: [], changed: false, isAnswered: observations.length > 0, settledAtMs: moment.atMs, earlier: remember(earlier, moment, thresholds), view, told: observations.length > 0 ? moment : told } satisfies Partial<Entry>)
   return { moment, observations, events, changed, derivation: view.derivation }
 }
 
 /** Time alone changes nothing of a cluster without issues until an answer grows stale. */
-function isDue({ view, isAnswered }: Entry, nowMs: number): boolean {
+function isCalm({ moment, derivation: { state, issues }, thresholds }: ClusterView, nowMs: number): boolean {
+  return state === 'quorate' && issues.length === 0 && moment.observations.every((each) => nowMs + 2 * RENEW_CALM_AFTER_MS - each.atMs < thresholds.staleAfterMs)
+}
+
+function isDue({ view, isAnswered, settledAtMs }: Entry, nowMs: number): boolean {
   if (view === null) return true
-  const { moment: { atMs, observations }, derivation: { state, issues }, thresholds: { staleAfterMs } } = view
-  const isCalm = state === 'quorate' && issues.length === 0 && observations.every((each) => nowMs + 2 * RENEW_CALM_AFTER_MS - each.atMs < staleAfterMs)
-  const isRarelyAsked = staleAfterMs > 3 * RENEW_CALM_AFTER_MS
-  return Math.abs(nowMs - atMs) >= (isCalm ? RENEW_CALM_AFTER_MS : isAnswered === true || isRarelyAsked ? RENEW_AFTER_MS : 0)
+  const isRarelyAsked = view.thresholds.staleAfterMs > 3 * RENEW_CALM_AFTER_MS
+  return Math.abs(nowMs - settledAtMs) >= (isCalm(view, nowMs) ? RENEW_CALM_AFTER_MS : isAnswered === true || isRarelyAsked ? RENEW_AFTER_MS : 0)
+}
+
+/** The last view as of now, if deriving it again would give the same; else null. */
+function unchanged(entry: Entry, options: LiveOptions): Settled | null {
+  const { view } = entry
+  const { moment, thresholds } = wholeOf(entry, options)
+  if (view?.thresholds !== thresholds || !isCalm(view, options.nowMs()) || Math.abs(moment.atMs - view.moment.atMs) >= CALM_HOLDS_MS) return null
+  return { moment, observations: [], events: [], changed: false, derivation: { ...view.derivation, atMs: moment.atMs } }
 }
 
 function expectMembers(entry: Entry, zones: ReadonlyMap<string, string> | undefined, members = entry.members ?? []): void {
@@ -132,6 +146,12 @@ export function createLive(options: LiveOptions) {
     for (const listener of [...listeners]) for (const change of changes) listener(change)
     options.onSettled(settled)
   }
+  const renew = (entry: Entry): void => {
+    const same = unchanged(entry, options)
+    if (same === null) return tell(entry)
+    entry.settledAtMs = same.moment.atMs
+    options.onSettled(same)
+  }
   const soon = (entry: Entry): void => {
     entry.changed = true
     if (!closed) entry.timer ??= setTimeout(() => tell(entry), GATHER_MS)
@@ -173,7 +193,7 @@ export function createLive(options: LiveOptions) {
     },
     /** Time passed: what nobody renewed gets older. */
     tick: (): void => {
-      for (const entry of entries.values()) if (!entry.timer && isDue(entry, options.nowMs())) tell(entry)
+      for (const entry of entries.values()) if (!entry.timer && isDue(entry, options.nowMs())) renew(entry)
     },
     /** The next moment of each cluster is compared with nothing: what lies between was not seen. */
     forgetBefore: (): void => {

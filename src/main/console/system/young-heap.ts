@@ -1,13 +1,15 @@
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 
-/** Both halves together. Left alone, V8 lets them grow beyond 100 MB while many members answer, and the console gains no speed by that. */
-const YOUNG_HEAP_BYTES_MAX = 16 * 1024 * 1024
-let isHeld = false
+/** Of one half, less a little for headers. Left alone, V8 lets both grow beyond 100 MB while many members answer, and the console gains no speed by that. */
+const YOUNG_HALF_BYTES_MAX = 7.5 * 1024 * 1024
+/** Old objects are collected once they take this much more than after the last collection. On a large machine V8 would wait for four times as much. */
+const OLD_GROWTH_PERCENT = 60
+let isHeld: boolean | null = null
 
-/** Stops the growth of V8's space for new objects at its limit. Call it each second. The flag for that size works only on the command line, which a package does not have. */
+/** Keeps V8's heap near what the console needs. Call it each second. The flags for its sizes work only on the command line, which a package does not have. */
 export function holdYoungHeap(): void {
-  const isFull = getHeapSpaceStatistics().some(({ space_name, space_size }) => space_name === 'new_space' && space_size >= YOUNG_HEAP_BYTES_MAX)
+  const isFull = getHeapSpaceStatistics().some((space) => space.space_name === 'new_space' && space.space_used_size + space.space_available_size >= YOUNG_HALF_BYTES_MAX)
   // V8 shrinks the space in a calm time. It may grow again then.
-  if (isFull !== isHeld) setFlagsFromString(`--semi-space-growth-factor=${isFull ? 1 : 2}`)
+  if (isFull !== isHeld) setFlagsFromString(`--semi-space-growth-factor=${isFull ? 1 : 2} --heap-growing-percent=${OLD_GROWTH_PERCENT}`)
   isHeld = isFull
 }

@@ -1,5 +1,4 @@
 /** Asks one server: four-letter words, and a session where `conf` is not allowed. */
-import { text } from 'node:stream/consumers'
 import { orAfter } from '../../time/or-after'
 import type { Answer } from '../engine'
 import type { Line } from '../line'
@@ -58,8 +57,14 @@ class ServerSession implements Session {
   /** The server closes the connection after its answer. */
   #say(word: string): Promise<string> {
     const socket = this.#line.socket()
+    const parts: Buffer[] = []
     socket.write(word)
-    return text(socket)
+    return new Promise((resolve, reject) => {
+      socket.on('data', (part: Buffer) => parts.push(part)).on('error', reject).on('end', () => {
+        resolve(Buffer.concat(parts).toString())
+        socket.destroy()
+      }).on('close', () => { if (!socket.readableEnded) reject(new Error('the connection ended before the answer did')) })
+    })
   }
 
   /** Returns nothing for a word that is not in the whitelist. */
