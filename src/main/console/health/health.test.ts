@@ -156,6 +156,15 @@ describe('alerts of a console', () => {
     expect([list(health), list(here.start())]).toEqual([[], []])
   })
 
+  test('a watcher hears once of all that changes together', () => {
+    const here = world()
+    const health = here.start()
+    const heard: string[][] = []
+    health.onChange(() => heard.push(health.open().map(({ phase }) => phase)))
+    health.together(() => watch(here, health, 4, [failed('n1')]))
+    expect(heard).toEqual([['firing']])
+  })
+
   test('a watcher hears the present state at once, then each change', () => {
     const here = world()
     const health = here.start()

@@ -5,6 +5,7 @@ import type { PageReader } from '../http'
 import { ABANDON_AFTER_MS } from '../limits'
 import type { Line } from '../line'
 import type { KnownMember } from '../membership'
+import { everyFewRounds } from '../paced'
 import { timed } from '../said'
 import { driverOf, type Session } from '../session'
 import { noRights, tooOld, TroubleError } from '../trouble'
@@ -27,6 +28,7 @@ class MemberSession implements Session {
   #cluster: Cluster | null = null
   #settings: Settings | null = null
   #storeDueAtMs = 0
+  readonly #areSettingsDue = everyFewRounds()
 
   constructor(line: Line) {
     this.#endpoint = line.endpoint
@@ -44,16 +46,17 @@ class MemberSession implements Session {
     if (performance.now() >= this.#storeDueAtMs) {
       // The first answer has to name the members, if the member has just seen the store.
       const patienceMs = this.#storeDueAtMs === 0 && !own.cluster_unlocked ? STORE_TIMEOUT_MS : STORE_PATIENCE_MS
-      await orAfter(this.#readStore(), patienceMs, undefined)
+      await orAfter(this.#readStore(typeof own.xlog?.location === 'bigint'), patienceMs, undefined)
     }
     return answerOf({ ...timing, endpoint, known, own, dateMs, certificateEndsAtMs, cluster: this.#cluster, settings: this.#settings, unguarded: this.#former.unguarded })
   }
 
-  async #readStore(): Promise<void> {
+  /** Each page costs a connection. The settings say whether commits wait, so only a primary needs them each time. */
+  async #readStore(isPrimary: boolean): Promise<void> {
     this.#storeDueAtMs = Infinity
     const read = <Value>(path: string, parse: (text: string) => Value): Promise<Value | null> =>
       this.#pages.get(path, STORE_TIMEOUT_MS).then(({ status, text }) => (status === 200 ? parse(text) : null)).catch(() => null)
-    const [cluster, settings] = await Promise.all([read('/cluster', clusterOf), read('/config', settingsOf)])
+    const [cluster, settings] = await Promise.all([read('/cluster', clusterOf), this.#areSettingsDue() || isPrimary || this.#settings === null ? read('/config', settingsOf) : null])
     this.#cluster = cluster
     this.#settings = settings ?? this.#settings
     this.#storeDueAtMs = performance.now() + STORE_INTERVAL_MS
