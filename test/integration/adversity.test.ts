@@ -12,6 +12,7 @@ import { mayMount, mountSmallDisk } from './support/disk'
 import { temporaryFolder } from './support/folders'
 import { startServe } from './support/serve-process'
 import { credentialsIn } from './support/agent-process'
+import { childrenOf } from './support/processes'
 import { until } from './support/until'
 
 const TIMEOUT_MS = 20_000
@@ -47,11 +48,6 @@ async function listenOn(port: number): Promise<Server> {
 }
 
 /** None where the system does not tell. */
-function childrenOf(pid: number): number[] {
-  if (process.platform !== 'linux') return []
-  return readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ').filter(Boolean).map(Number)
-}
-
 const closed = (server: Server): Promise<void> => new Promise((resolve) => { server.close(() => { resolve() }) })
 
 describe.skipIf(!mayMount())('a node whose disk is full', () => {

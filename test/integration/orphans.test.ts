@@ -4,12 +4,10 @@ import { LOAD_DEFAULTS } from '../../src/contract/load'
 import { clientOf, createCluster, isAlive, stateOf, value } from './support/console'
 import { temporaryFolder } from './support/folders'
 import { startServe } from './support/serve-process'
+import { childrenOf } from './support/processes'
 import { until } from './support/until'
 
 /** Every process that has this one as its parent, as the system sees it. */
-function childrenOf(pid: number): number[] {
-  return readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ').filter(Boolean).map(Number)
-}
 const stateInSystem = (pid: number): string => /\) (\S)/.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.[1] ?? '?'
 
 /** Grows with each process that this one has waited for: the page faults of its children (proc_pid_stat(5), cminflt). */

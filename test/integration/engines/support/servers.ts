@@ -1,10 +1,11 @@
 /** The processes of a real engine on loopback. `close` ends them and removes their folder; so does the end of this process. */
 import { execFile, execFileSync, spawn, type ChildProcess } from 'node:child_process'
-import { chmodSync, chownSync, closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, chownSync, closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
 import { isAlive } from '../../support/alive'
+import { childrenOf } from '../../support/processes'
 import { until } from '../../support/until'
 
 /** Only patience: a machine may be slow and busy. */
@@ -18,16 +19,6 @@ export function installed(packages: string, ...programs: readonly string[]): boo
   if (missing.length > 0) console.warn(`SKIPPED: this machine lacks ${missing.join(', ')}. Install with: apt-get install ${packages}`)
   return missing.length === 0
 }
-
-function parentOf(pid: number): number | null {
-  try {
-    return Number(/\) \S (\d+) [^)]*$/.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.[1])
-  } catch {
-    return null
-  }
-}
-
-const childrenOf = (pid: number): number[] => readdirSync('/proc').map(Number).filter((each) => each > 0 && parentOf(each) === pid)
 
 function send(pid: number, signal: NodeJS.Signals): void {
   try {
