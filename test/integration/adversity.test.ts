@@ -47,7 +47,6 @@ async function listenOn(port: number): Promise<Server> {
   return server
 }
 
-/** None where the system does not tell. */
 const closed = (server: Server): Promise<void> => new Promise((resolve) => { server.close(() => { resolve() }) })
 
 describe.skipIf(!mayMount())('a node whose disk is full', () => {

@@ -7,7 +7,6 @@ import { startServe } from './support/serve-process'
 import { childrenOf } from './support/processes'
 import { until } from './support/until'
 
-/** Every process that has this one as its parent, as the system sees it. */
 const stateInSystem = (pid: number): string => /\) (\S)/.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.[1] ?? '?'
 
 /** Grows with each process that this one has waited for: the page faults of its children (proc_pid_stat(5), cminflt). */

@@ -92,12 +92,14 @@ function isDue({ view, isAnswered, settledAtMs }: Entry, nowMs: number): boolean
   return Math.abs(nowMs - settledAtMs) >= (isCalm(view, nowMs) ? RENEW_CALM_AFTER_MS : isAnswered === true || isRarelyAsked ? RENEW_AFTER_MS : 0)
 }
 
-/** The last view as of now, if deriving it again would give the same; else null. */
-function unchanged(entry: Entry, options: LiveOptions): Settled | null {
+/** Passes the last view on as of now. Returns false if deriving it again might give another. */
+function passesOn(entry: Entry, options: LiveOptions): boolean {
   const { view } = entry
   const { moment, thresholds } = wholeOf(entry, options)
-  if (view?.thresholds !== thresholds || !isCalm(view, options.nowMs()) || Math.abs(moment.atMs - view.moment.atMs) >= CALM_HOLDS_MS) return null
-  return { moment, observations: [], events: [], changed: false, derivation: { ...view.derivation, atMs: moment.atMs } }
+  if (view?.thresholds !== thresholds || !isCalm(view, options.nowMs()) || Math.abs(moment.atMs - view.moment.atMs) >= CALM_HOLDS_MS) return false
+  entry.settledAtMs = moment.atMs
+  options.onSettled({ moment, observations: [], events: [], changed: false, derivation: { ...view.derivation, atMs: moment.atMs } })
+  return true
 }
 
 function expectMembers(entry: Entry, zones: ReadonlyMap<string, string> | undefined, members = entry.members ?? []): void {
@@ -146,12 +148,6 @@ export function createLive(options: LiveOptions) {
     for (const listener of [...listeners]) for (const change of changes) listener(change)
     options.onSettled(settled)
   }
-  const renew = (entry: Entry): void => {
-    const same = unchanged(entry, options)
-    if (same === null) return tell(entry)
-    entry.settledAtMs = same.moment.atMs
-    options.onSettled(same)
-  }
   const soon = (entry: Entry): void => {
     entry.changed = true
     if (!closed) entry.timer ??= setTimeout(() => tell(entry), GATHER_MS)
@@ -193,7 +189,7 @@ export function createLive(options: LiveOptions) {
     },
     /** Time passed: what nobody renewed gets older. */
     tick: (): void => {
-      for (const entry of entries.values()) if (!entry.timer && isDue(entry, options.nowMs())) renew(entry)
+      for (const entry of entries.values()) if (!entry.timer && isDue(entry, options.nowMs()) && !passesOn(entry, options)) tell(entry)
     },
     /** The next moment of each cluster is compared with nothing: what lies between was not seen. */
     forgetBefore: (): void => {
