@@ -33,6 +33,33 @@ async function refusalOf(target: Target): Promise<string> {
 }
 
 describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
+  test('a restart of all servers with their data is no alarm, and one without it is', async () => {
+    const { redis, primary, replica } = await replicated()
+    const watched = await watch(targetAt(primary))
+    await redis.cli(primary, 'mset', 'a', '1', 'b', '2')
+    const names = (await watched.untilWell()).moment.expected.map(({ endpoint }) => endpoint)
+    const untilAllHold = async (): Promise<void> => {
+      await redis.untilAll([replica], /master_link_status:up/, 'info', 'replication')
+      const id = await redis.field(primary, 'master_replid')
+      await watched.untilSeen('the replication id', ({ moment }) => moment.observations.every(({ extras }) => extras['master_replid'] === id))
+    }
+    const restartAll = async (): Promise<void> => {
+      for (const name of names) await redis.kill(name)
+      for (const name of names) redis.restart(name)
+      await untilAllHold()
+    }
+    await untilAllHold()
+    await redis.cli(primary, 'save')
+    await restartAll()
+    await watched.untilWell()
+    expect(await watched.firedSince(0)).not.toContain('redis.went-back')
+
+    await redis.run(['find', '.', '-name', 'dump.rdb', '-delete'])
+    await restartAll()
+    await watched.untilFiring('redis.went-back')
+    await watched.untilSaid(/The cluster was wiped or restored.* keys=2 → replid=\w+ keys=0/)
+  })
+
   test('a replica is cut off, min-replicas-to-write stops writes, and nothing replaces a dead primary', async () => {
     const { redis, primary, replica } = await replicated()
     const watched = await watch(targetAt(replica.replace('127.0.0.1', 'localhost')))
