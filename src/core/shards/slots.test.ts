@@ -7,6 +7,11 @@ it('hashes as MurmurHash3 does', () => {
   expect(['hello', 'hello, world', 'user1'].map(slotOf)).toEqual([583, 895, 61])
 })
 
+it('a key is hashed as its UTF-8, however long it is and whatever was hashed before', () => {
+  const keys = ['x'.repeat(256), 'x'.repeat(257), 'x', '', 'café', '用户/17', '\u0100', '\ud800']
+  expect(keys.map(slotOf)).toEqual(keys.map((key) => murmur3(utf8Encode(key)) % 1024))
+})
+
 it('keys with one tag share a slot, and an empty tag does not count', () => {
   expect(['{user1}.x', 'a{user1}{b}'].map(slotOf)).toEqual([61, 61])
   expect(slotOf('{}{user1}')).toBe(murmur3(utf8Encode('{}{user1}')) % 1024)

@@ -11,22 +11,30 @@ function tagOf(key: string): string {
   return close > open + 1 ? key.slice(open + 1, close) : key
 }
 
-export const slotOf = (key: string): number => murmur3(utf8Encode(tagOf(key))) % SLOTS
+/** Holds a short ASCII tag while it is hashed: every member asks twice for the slot of every write. */
+const asciiTag = new Uint8Array(256)
+
+export function slotOf(key: string): number {
+  const tag = tagOf(key)
+  let all = tag.length > asciiTag.length ? 0x80 : 0
+  for (let at = 0; at < tag.length && all < 0x80; at++) all |= asciiTag[at] = tag.charCodeAt(at)
+  return (all < 0x80 ? murmur3(asciiTag, tag.length) : murmur3(utf8Encode(tag))) % SLOTS
+}
 
 const rotated = (word: number, bits: number): number => (word << bits) | (word >>> (32 - bits))
 const scrambled = (word: number): number => Math.imul(rotated(Math.imul(word, 0xcc9e2d51), 15), 0x1b873593)
 
 /** MurmurHash3 (Appleby 2011), x86, 32 bits, seed 0. Where keys live depends on it, so it never changes. */
-export function murmur3(bytes: Uint8Array): number {
+export function murmur3(bytes: Uint8Array, length = bytes.length): number {
   let hash = 0
   let word = 0
-  for (let at = 0; at < bytes.length; at++) {
+  for (let at = 0; at < length; at++) {
     word |= (bytes[at] as number) << (8 * (at % 4))
     if (at % 4 < 3) continue
     hash = (Math.imul(rotated(hash ^ scrambled(word), 13), 5) + 0xe6546b64) | 0
     word = 0
   }
-  hash ^= scrambled(word) ^ bytes.length
+  hash ^= scrambled(word) ^ length
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b)
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35)
   return (hash ^ (hash >>> 16)) >>> 0
