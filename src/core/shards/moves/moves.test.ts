@@ -77,7 +77,7 @@ describe('a move', () => {
     story.finish(story.plan())
     expect([story.outcome, story.query(2, { kind: 'length', key: `{${story.key}}queue` })]).toEqual(['done', { kind: 'number', value: 2_100 }])
     expect(Math.max(...story.asked.map(({ payload }) => payload.length))).toBeLessThan(256 * 1024)
-    expect(story.asked.filter((ask) => stepOf(ask) === 'forget')).toHaveLength(3)
+    expect(story.asked.filter((ask) => stepOf(ask) === 'forget')).toHaveLength(9)
   })
 
   it('lets the source answer a retry of what it applied, and keeps `moved` as the answer of its sequence', () => {

@@ -7,8 +7,10 @@ import { rangesOf, SLOTS, slotsIn } from '../slots'
 import type { Holdings } from './holdings'
 import { Receiving } from './receiving'
 import { Sending } from './sending'
-import { encodePage, ENTRIES_MAX, PHASES, START, type Beginning, type MoveStatus, type Page, type PageRequest, type ShardStatus, type Step } from './steps'
+import { encodePage, PHASES, START, type Beginning, type MoveStatus, type Page, type PageRequest, type ShardStatus, type Step } from './steps'
 
+/** Of one step. All writes of the process wait while it is applied. */
+const FORGOTTEN_ENTRIES_MAX = 250
 const FORGOTTEN_BYTES_MAX = 1024 * 1024
 
 interface Part {
@@ -152,7 +154,7 @@ export class Ownership {
 
   #forget(): void {
     let slot = this.#leftover()
-    for (let count = 0, bytes = 0; slot !== null && count < ENTRIES_MAX && bytes < FORGOTTEN_BYTES_MAX; count++) {
+    for (let count = 0, bytes = 0; slot !== null && count < FORGOTTEN_ENTRIES_MAX && bytes < FORGOTTEN_BYTES_MAX; count++) {
       const removed = this.#holdings.removeFirst(slot)
       if (removed === null) slot = this.#leftover()
       else bytes += removed
