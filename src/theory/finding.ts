@@ -21,7 +21,7 @@ export interface Finding {
   /** The index of the side that it judged. */
   readonly side: number
   readonly outcome: Outcome
-  /** The outcome in a word or two: "not consistent". */
+  /** The outcome in a word or two: "inconsistent". */
   readonly label: Text
   /** A clause for the verdict's sentence: no capital, no full stop. */
   readonly clause: Text

@@ -32,8 +32,9 @@ describe('an inquiry', () => {
 
   it('turns when the reader changes an assumption', () => {
     const labels = (scenario: Scenario, settings: Record<string, boolean>): string[] => new Inquiry(scenario, { half: 'holds', settings }).finish().trial.findings.map(({ label }) => label.en)
-    expect(labels(quorum, { writeBack: false })).toEqual(['finished writes seen', 'not consistent'])
-    expect(labels(cap, {}).filter((label) => label.startsWith('not'))).toEqual(['not available', 'not consistent'])
+    expect(labels(quorum, { writeBack: false })).toEqual(['finished writes seen', 'inconsistent'])
+    expect(new Inquiry(cap, { half: 'holds' }).finish().sentence.en)
+      .toBe('It holds: “Raft register” is consistent, unavailable, cut between its clients; “Gossiping register” is inconsistent, available, cut between its clients.')
     expect(new Set(labels(cap, { cut: false }))).toEqual(new Set(['consistent', 'available', 'not cut between its clients']))
   })
 

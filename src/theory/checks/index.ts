@@ -17,8 +17,8 @@ export type Check =
   | { readonly name: 'names-link'; readonly lookAtMs: number; readonly from: string; readonly to: string }
 
 const LABELS: Readonly<Record<Check['name'], ReturnType<typeof labels>>> = {
-  'linearizable': labels('consistent', '一致', 'not consistent', '不一致'),
-  'available': labels('available', '可用', 'not available', '不可用'),
+  'linearizable': labels('consistent', '一致', 'inconsistent', '不一致'),
+  'available': labels('available', '可用', 'unavailable', '不可用'),
   'partitioned': labels('cut between its clients', '客户端被分区隔开', 'not cut between its clients', '客户端未被分区隔开'),
   'converged': labels('converged', '已收敛', 'not converged', '未收敛'),
   'causal': labels('causal', '因果一致', 'not causal', '违反因果一致性'),
