@@ -6,6 +6,7 @@ import { answered, leader, link, momentOf, NOW, peer, silent } from '../../core/
 import { judgeRecord } from './judge'
 import type { ProcessCheck, ProcessStep } from './plan'
 import { altered, type Deed, type Look, type RealOperation, type RunRecord } from './record'
+import { isIn } from './states'
 
 const listOf = (...states: readonly string[]) => states.map((state, i) => ({ nodeId: `n${i + 1}`, state }))
 const GONE = { ...link('n3', false), rttMs: unknown('not-measured') }
@@ -79,4 +80,20 @@ it.each<[ProcessCheck, string, RunRecord, RunRecord?]>([
 ])('%j says “%s”', (check, clause, wrong, right = RIGHT) => {
   expect(judgeRecord(check, right)).toMatchObject({ outcome: 'kept' })
   expect(judgeRecord(check, wrong)).toMatchObject({ outcome: 'broken', clause: { en: expect.stringContaining(clause) as string } })
+})
+
+it('gives as its reason the steps that led to the flaw, and no later one', () => {
+  const muted = deed({ do: 'rules', codes: ['node-failed'], isOff: true }, 0)
+  const deeds = [muted, ...RIGHT.deeds.slice(0, 3), deed({ do: 'look', until: [] }, 4), deed({ do: 'heal' }, 4, { atMs: LOOK.moment.atMs + 1 })]
+  const { reason } = judgeRecord({ name: 'issues-named', withinMs: 1_000 }, { ...withLook({ alerts: [] }), deeds })
+  expect(reason?.kind === 'trace' && reason.steps.map(({ text }) => text.en))
+    .toEqual(['Switch off the rule node-failed.', 'Add a member.', 'Kill n3.', 'The fault was in force, and no alert said node-failed:n3.'])
+})
+
+it('does not take rates from before the load for those of replication', () => {
+  const withRate = (rate: number): Look => {
+    const moment = momentOf([answered('n1'), leader('n2', { links: [{ ...link('n1', true), messagesPerSecond: { 'heartbeat-request': 20, 'append-request': rate } }] }), answered('n3')])
+    return { ...LOOK, moment, derivation: derive(moment, NOW) }
+  }
+  expect([0, 30].map((rate) => isIn({ is: 'replicating' }, withRate(rate), LOOK))).toEqual([false, true])
 })

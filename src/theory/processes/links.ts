@@ -64,10 +64,11 @@ export function unknownNotZero(record: RunRecord, sight: Sight): Sheeted {
   return verdictOn(record, [LINK, text('State', '状态'), text('Round trip', '往返时间')], lines, text('a link that is down has an unknown latency, not 0', '断开的连接延迟为“未知”，而不是 0'))
 }
 
+export const REPLICATION = /^(append|snapshot)-/
 /** The five types of message, and the messages of Raft that belong to each. */
 const TYPES: readonly (readonly [Text, RegExp])[] = [
   [text('Heartbeat/s', '心跳/秒'), /^heartbeat-/], [text('Data/s', '数据/秒'), /^(propose|read)-/], [text('Control/s', '控制/秒'), /^timeout-now/],
-  [text('Consensus/s', '共识/秒'), /vote-/], [text('Replication/s', '复制/秒'), /^(append|snapshot)-/],
+  [text('Consensus/s', '共识/秒'), /vote-/], [text('Replication/s', '复制/秒'), REPLICATION],
 ]
 
 function ratesOf(sight: Sight, ends: Ends): readonly string[] {

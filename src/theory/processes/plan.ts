@@ -19,6 +19,8 @@ export type Awaited =
   | { readonly is: 'silent'; readonly node: Who }
   /** A member leads, and has clients. */
   | { readonly is: 'led' | 'served' }
+  /** The rates of messages, which lag by a moment, show that the leader sends entries to all others. */
+  | { readonly is: 'replicating' }
   /** The leader commits writes that this member lacks, or may lack. */
   | { readonly is: 'lagging'; readonly node: Who }
   /** All members hold the same data. */

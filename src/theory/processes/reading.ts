@@ -3,7 +3,8 @@ import { knownOr, type LinkObservation, type NodeObservation } from '../../core/
 import { broken, kept, trace, type Judged } from '../checks/observed'
 import type { Text } from '../text'
 import type { Ends } from './plan'
-import type { Row, RunRecord, Sight, Table } from './record'
+import type { Deed, Row, RunRecord, Sight, Table } from './record'
+import { stepInWords } from './words'
 
 export const answersIn = ({ moment }: Sight): readonly NodeObservation[] => moment.observations.filter(({ reachability }) => reachability === 'ok')
 export const answerOf = (sight: Sight, id: string): NodeObservation | undefined => answersIn(sight).find(({ nodeId }) => nodeId === id)
@@ -37,14 +38,26 @@ export interface Line extends Omit<Row, 'isWrong'> {
   readonly flaw: Text | null
 }
 
-const REASON_STEPS_MAX = 4
+const REASON_CAUSES_MAX = 2
+const REASON_FLAWS_MAX = 3
 
-/** Kept unless a line has a flaw. The first flaw is the clause, and the first few are the reason. */
-export function verdictOn({ first }: RunRecord, columns: readonly Text[], lines: readonly Line[], ifKept: Text): Sheeted {
+/** The last steps that changed the cluster before a flaw, and those that hid something from the checker. */
+function causesOf(deeds: readonly Deed[], beforeMs: number): readonly Deed[] {
+  const hiding = deeds.filter(({ step }) => step.do === 'alter' || (step.do === 'rules' && step.isOff))
+  const last = deeds.filter((deed) => deed.step.do !== 'look' && deed.atMs <= beforeMs && !hiding.includes(deed)).slice(-REASON_CAUSES_MAX)
+  return deeds.filter((deed) => last.includes(deed) || hiding.includes(deed))
+}
+
+/** Kept unless a line has a flaw. The first flaw is the clause, and the reason is what led to it, then the first few flaws. */
+export function verdictOn({ first, deeds }: RunRecord, columns: readonly Text[], lines: readonly Line[], ifKept: Text): Sheeted {
   const table = { columns, rows: lines.map(({ cells, nodeIds, flaw }) => ({ cells, nodeIds, isWrong: flaw !== null })) }
   const flaws = lines.flatMap(({ atMs, flaw }) => (flaw === null ? [] : [{ atMs: atMs === undefined ? null : atMs - first.moment.atMs, text: flaw }]))
   const [{ text } = { text: null }] = flaws
   if (text === null) return { ...kept(ifKept.en, ifKept.zh), table }
-  const steps = flaws.slice(0, REASON_STEPS_MAX).map(({ atMs, text: { en, zh } }) => ({ atMs, text: { en: `${en.replace(/^[a-z](?!\d)/, (letter) => letter.toUpperCase())}.`, zh: `${zh}。` } }))
+  // The record is altered after the run, so that step has no time.
+  const causes = causesOf(deeds, lines.find(({ flaw }) => flaw !== null)?.atMs ?? Infinity)
+    .map(({ step, atMs }) => ({ atMs: step.do === 'alter' ? null : atMs - first.moment.atMs, text: stepInWords(step) }))
+  const steps = [...causes, ...flaws.slice(0, REASON_FLAWS_MAX)]
+    .map(({ atMs, text: { en, zh } }) => ({ atMs, text: { en: `${en.replace(/^[a-z](?!\d)/, (letter) => letter.toUpperCase())}.`, zh: `${zh.trim()}。` } }))
   return { ...broken(text.en, text.zh, trace(steps)), table }
 }

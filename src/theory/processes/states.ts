@@ -1,6 +1,6 @@
 /** The states that steps wait for. */
 import { alarming } from './console'
-import { measurementsOf } from './links'
+import { measurementsOf, REPLICATION } from './links'
 import type { Awaited } from './plan'
 import { answerOf, answersIn, leaderIn, ledgerOf, linkIn, pairsOf, rttOf } from './reading'
 import type { Sight } from './record'
@@ -20,6 +20,11 @@ function isLagging(sight: Sight, id: string): boolean {
   return typeof leader?.vitals?.['commit-p50-ms'] === 'number' && lag !== undefined && lag !== 0n
 }
 
+function isReplicating(sight: Sight): boolean {
+  const links = answerOf(sight, leaderIn(sight) ?? '')?.links ?? []
+  return links.length > 0 && links.every(({ messagesPerSecond }) => Object.entries(messagesPerSecond).some(([kind, rate]) => REPLICATION.test(kind) && rate > 0))
+}
+
 function hasOnly({ derivation, alerts, thresholds: { rulesOff = [] } }: Sight, keys: readonly string[]): boolean {
   const issues = alarming(derivation.issues.map(({ key }) => key))
   return issues.join() === keys.toSorted().join() && alarming(alerts).join() === issues.filter((key) => !rulesOff.some((code) => key.startsWith(code))).join()
@@ -34,6 +39,7 @@ export function isIn(state: Awaited, sight: Sight, first: Sight): boolean {
     case 'silent': return areLinked(sight, ids.filter((id) => id !== state.node))
     case 'led': return isLed(sight)
     case 'served': return answersIn(sight).some(({ extras }) => Number(extras['clients']) > 0)
+    case 'replicating': return isReplicating(sight)
     case 'lagging': return isLed(sight) && isLagging(sight, state.node)
     case 'level': return answersIn(sight).length === ids.length && new Set(answersIn(sight).map(({ extras }) => extras['appliedHash'])).size === 1
     case 'slow': return (rttOf(sight, state) ?? 0) >= state.atLeastMs

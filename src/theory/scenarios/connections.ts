@@ -4,19 +4,19 @@ import type { Scenario } from '../scenario'
 export default {
   id: 'connections', number: 21, chapter: 'running', seed: 1, picture: 'sheet', takesSeconds: 9,
   title: { en: 'Connections: latency, bandwidth, state', zh: '连接：延迟、带宽、状态' },
-  formula: 'Connection = (from_node, to_node, status, latency, bandwidth)',
+  formula: 'Connection = (id, from_node, to_node, status, latency, bandwidth)',
   explanation: [
     {
-      en: 'A connection between two nodes has a state and figures, and the figures have to be measured. Each node sends a small probe five times a second and times the echo: that is the round trip. It also counts the bytes that it sends, which is the bandwidth in use.',
-      zh: '两个节点之间的连接有状态，也有数值，而数值必须靠测量得到。每个节点每秒发送五次很小的探测消息，并为回音计时，这就是往返时间。它还统计自己发出的字节数，即实际占用的带宽。',
+      en: 'A connection between two nodes has a state, a latency and a bandwidth. The last two have to be measured. Each node sends a small probe five times a second and times the echo. That is the round trip: the delay of the way there plus that of the way back. It also counts the bytes that it sends, which is the bandwidth in use.',
+      zh: '两个节点之间的连接有状态、延迟和带宽，后两项必须靠测量得到。每个节点每秒发送五次很小的探测消息，并记录多久收到回应。这就是往返时间，即去程和回程的延迟之和。它还统计自己发出的字节数，即实际占用的带宽。',
     },
     {
-      en: 'Here one real link is delayed, and another is unstable: it loses half of its messages. One sample is noisy, so the nodes smooth the round trip, as TCP does. After a few probes the figures must be within 20 % of what was set.',
-      zh: '这里一条真实的连接被加上延迟，另一条变得不稳定：它会丢掉一半的消息。单次采样有噪声，所以节点像 TCP 那样对往返时间做平滑。几次探测之后，测量值与设定值的偏差必须在 20 % 以内。',
+      en: 'Here one real link is delayed, and another is unstable: it loses half of its messages. One sample is noisy, so the nodes smooth the round trip, as TCP does. Once they have settled, the figures must be within 20 % of what was set.',
+      zh: '这里一条真实的连接被加上延迟，另一条变得不稳定：它会丢掉一半的消息。单次采样有噪声，所以节点像 TCP 那样对往返时间做平滑。测量值稳定之后，与设定值的偏差必须在 20 % 以内。',
     },
     {
       en: 'Then a node is killed. No echo comes from it, so its latency is unknown. It is tempting to fill in 0 for “not measured”, but then the dead link looks like the fastest of all.',
-      zh: '随后一个节点被终止。它不再有回音，所以到它的延迟是未知的。用 0 来表示“尚未测量”很省事，但这样一来，断开的连接反而成了最快的一条。',
+      zh: '随后一个节点被终止。它不再回应，所以到它的延迟是未知的。用 0 来表示“尚未测量”很省事，但这样一来，断开的连接反而成了最快的一条。',
     },
   ],
   source: 'Jacobson, Congestion Avoidance and Control, 1988, appendix A; RFC 6298, Computing TCP’s Retransmission Timer, 2011',

@@ -11,16 +11,16 @@ export default {
       zh: '分布式系统由多个独立的计算节点组成，它们只能通过消息了解彼此，共同完成系统功能。五个集合可以描述它：节点集合 N、通信链路集合 C、服务集合 S、协议集合 P，以及故障模式集合 F。',
     },
     {
-      en: 'Here three real processes serve a key-value store with Raft. One link is slowed, and one process is killed. F holds the faults that are in force at this moment.',
-      zh: '这里三个真实的进程用 Raft 提供键值存储服务。一条链路被调慢，一个进程被终止。F 里是此刻正在生效的故障。',
+      en: 'Here three real processes serve a key-value store with Raft. One link is slowed, and one process is killed. Of all the faults in F, the table shows those that are in force at this moment.',
+      zh: '这里三个真实的进程用 Raft 提供键值存储服务。一条链路被调慢，一个进程被终止。在 F 的各种故障模式中，表格只列出此刻正在生效的那些。',
     },
     {
-      en: 'The five sets are written down twice. The supervisor, which started the processes and set the faults, has its own list. The second list comes only from what the nodes answer. The checker compares them element by element.',
-      zh: '这五个集合被写了两遍。监管者启动了进程、设置了故障，它有自己的清单；第二份清单则只来自各节点的答复。检查器逐个元素比对两份清单。',
+      en: 'The five sets are written down twice. The supervisor is the program that started the processes and set the faults, and it has its own list. The second list comes only from what the nodes answer. The checker compares them element by element.',
+      zh: '这五个集合被写了两遍。监管者是启动进程、设置故障的那个程序，它有自己的清单；第二份清单则只来自各节点的答复。检查器逐个元素比对两份清单。',
     },
     {
       en: 'A list describes the system only while nothing happens behind its back. Freeze a process from outside, and the supervisor still lists it as running. Only asking the nodes shows the fault.',
-      zh: '只有当一切都不瞒着它发生时，清单才能描述系统。从外部冻结一个进程，监管者仍然把它列为“运行中”。只有去问节点，才能发现这个故障。',
+      zh: '只有每一次变化都经过监管者，它的清单才能如实描述系统。从外部冻结一个进程，监管者仍然把它列为“运行中”。只有去问节点，才能发现这个故障。',
     },
   ],
   source: 'van Steen and Tanenbaum, Distributed Systems, 3rd edition, 2017, chapter 1; Huang and others, Gray Failure, 2017',

@@ -11,8 +11,8 @@ export default {
       zh: '健康检查把数字变成可以据以行动的结论。基本的结论有四种：节点故障、连接故障、高延迟、低可用性。',
     },
     {
-      en: 'A good check is complete: it reports every fault, and soon. It is also accurate: it reports nothing else, and stops when the fault is gone. A dead node has dead links too, but one cause should ring once.',
-      zh: '好的健康检查是完备的：每个故障都会报告，而且及时；它也是准确的：不报告别的，故障消失后就停止。停止的节点自然也带着断开的连接，但一个原因只应该响一次。',
+      en: 'A good check is complete: it reports every fault, and soon. It is also accurate: it reports nothing else, and stops when the fault is gone. A dead node has dead links too, and they need no alerts of their own. No check can promise both if delays have no bound, since a slow node looks like a dead one.',
+      zh: '好的健康检查是完备的：每个故障都会报告，而且及时；它也是准确的：不报告别的，故障消失后就停止。节点停止后，它的连接也随之断开，这些连接不需要另外告警。如果延迟没有上界，任何检查都无法同时保证这两点，因为很慢的节点看起来就像已经停止。',
     },
     {
       en: 'Here the four faults strike real processes one after the other, and each is healed. For the last one the cluster grows to five nodes, of which 90 % have to answer. Then one dead node is also low availability.',
@@ -23,7 +23,7 @@ export default {
       zh: '规则常常因为太吵而被关掉，之后就被遗忘了。故障依然存在，却没有人得到通知。',
     },
   ],
-  source: 'Chandra and Toueg, Unreliable Failure Detectors for Reliable Distributed Systems, 1996, section 2',
+  source: 'Chandra and Toueg, Unreliable Failure Detectors for Reliable Distributed Systems, 1996, sections 1 and 2',
   guess: {
     question: { en: 'One of three nodes is killed, and four one-way links go down with it. How many alerts should there be?', zh: '三个节点中有一个被终止，四条单向连接随之断开。应该有几条告警？' },
     options: [{ en: 'One', zh: '一条' }, { en: 'Three', zh: '三条' }, { en: 'Five', zh: '五条' }],

@@ -8,11 +8,11 @@ export default {
   explanation: [
     {
       en: 'Nodes exchange five types of message. A heartbeat says “I am alive”. Data carries the request of a client. Control gives an order, such as “take over now”. Consensus asks for a vote or gives one. Replication copies the log.',
-      zh: '节点之间交换五种消息：心跳（Heartbeat）表示“我还活着”；数据（Data）携带客户端的请求；控制（Control）下达指令，比如“现在由你接任”；共识（Consensus）用来拉票和投票；复制（Replication）用来拷贝日志。',
+      zh: '节点之间交换五种消息：心跳（Heartbeat）表示“我还活着”；数据（Data）携带客户端的请求；控制（Control）下达指令，比如“现在由你接任”；共识（Consensus）用来请求投票和投票；复制（Replication）用来拷贝日志。',
     },
     {
-      en: 'A receiver cannot see a message that never came. So the sender counts what it sends, and tells the sequence number several times a second. If the receiver has counted fewer, there is a gap. If it has counted more, something came twice.',
-      zh: '接收方看不见没有到达的消息。所以发送方给发出的消息计数，每秒几次告知当前的序列号。接收方数到的比它少，就是有缺口；数到的比它多，就是有重复。',
+      en: 'A receiver cannot see a message that never came. So the sender counts what it sends, and reports this sequence number several times a second. The link keeps the order, so if the receiver has counted fewer, there is a gap. If it has counted more, something came twice. A loss and a double between two reports hide each other; only a number on every message would show both.',
+      zh: '接收方看不见没有到达的消息。所以发送方给发出的消息计数，每秒几次告知当前的序列号。连接保持消息的顺序，所以接收方数到的比它少，就是有缺口；数到的比它多，就是有重复。两次告知之间的一次丢失和一次重复会互相抵消，只有给每条消息编号才能把两者都查出来。',
     },
     {
       en: 'Here every link keeps such a ledger, and one link loses messages. No link may deliver more than was sent, and gaps must show on that one link and nowhere else.',
@@ -25,7 +25,7 @@ export default {
   ],
   source: 'Cachin, Guerraoui and Rodrigues, Introduction to Reliable and Secure Distributed Programming, 2011, section 2.4; RFC 3550, RTP, 2003, section 6.4.1',
   guess: {
-    question: { en: 'A message says “I am number 50”, and the receiver has counted 47 with it. What happened?', zh: '一条消息说“我是第 50 号”，而接收方连它在内只数到 47 条。发生了什么？' },
+    question: { en: 'A link keeps the order. Message number 50 arrives, and it is only the 47th that the receiver has counted. What happened?', zh: '在一条保持顺序的连接上，第 50 号消息到了，而接收方连它在内只数到 47 条。发生了什么？' },
     options: [{ en: 'At least three were lost', zh: '至少丢了三条' }, { en: 'Three came twice', zh: '有三条重复了' }, { en: 'The sender restarted', zh: '发送方重启了' }],
     answer: 0,
   },
@@ -42,7 +42,7 @@ export default {
         { do: 'load' },
         { do: 'lose', from: 'n1', to: 'n2', share: { $: 'loss', times: 0.01 } },
         { $: 'once', off: { do: 'double', from: 'n1', to: 'n3', share: 0.2 } },
-        { do: 'look', name: 'ledger', rounds: 4, until: [{ is: 'counted', from: 'n1', to: 'n2', what: 'missing' }, { $: 'once', off: { is: 'counted', from: 'n1', to: 'n3', what: 'doubled' } }] },
+        { do: 'look', name: 'ledger', rounds: 4, until: [{ is: 'replicating' }, { is: 'counted', from: 'n1', to: 'n2', what: 'missing' }, { $: 'once', off: { is: 'counted', from: 'n1', to: 'n3', what: 'doubled' } }] },
       ],
     }],
   },

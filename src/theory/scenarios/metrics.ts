@@ -7,12 +7,12 @@ export default {
   formula: 'SystemMetrics = (node_count, connection_count, message_count, consensus_latency, replication_lag, availability)',
   explanation: [
     {
-      en: 'Six figures sum up a cluster: how many nodes and connections it has, how many messages flow, how long agreeing on a write takes, how far the slowest copy is behind, and which share of the nodes answers.',
-      zh: '六个数字可以概括一个集群：节点数量、连接数量、消息数量、就一次写入达成一致所需的共识延迟、最慢的副本落后多少的复制延迟，以及应答节点所占的比例，即可用性。',
+      en: 'Six figures sum up a cluster: how many nodes and connections it has, how many messages flow in a second, how long agreeing on a write takes, how far the slowest copy is behind, and which share of the nodes answers. The last is called availability here; that of CAP is another thing, a promise about every request.',
+      zh: '六个数字可以概括一个集群：节点数量、连接数量、每秒的消息数量、共识延迟（就一次写入达成一致要多久）、复制延迟（最慢的副本落后多少），以及可用性（应答的节点所占的比例）。这里的可用性不同于 CAP 的可用性，后者是对每个请求的承诺。',
     },
     {
       en: 'Nobody sees a whole cluster at one instant. Every figure is computed from what some nodes said a moment ago, so it has a source and an age.',
-      zh: '没有谁能在同一瞬间看到整个集群。每个数字都是根据某些节点片刻之前的答复算出来的，所以它有来源，也有新旧。',
+      zh: '没有谁能在同一瞬间看到整个集群。每个数字都是根据某些节点片刻之前的答复算出来的，所以它有来源，也有时效。',
     },
     {
       en: 'Here clients write, and one node is killed. The checker takes the raw answers and computes all six figures again by itself. It also looks at the dead node: how far its log has come is unknown. To show it as “0 behind” would be the most reassuring lie.',
