@@ -17,7 +17,8 @@ await runStep(async () => {
   const { prepareBuild } = await import('./setup/steps.mjs')
   await prepareBuild()
   const args = process.argv.slice(2)
-  // A command that runs under a lock may take its time to end, and the lock must not go before it. A probe undoes its faults first.
-  const isPatient = args[0] === 'data' || args[0] === 'probe'
+  // A command that runs under a lock may take its time to end, and the lock must not go before it. A probe undoes its faults first, and a
+  // scenario removes its scratch folder.
+  const isPatient = ['data', 'probe', 'theory'].includes(args[0])
   process.exit(await runInForeground(process.execPath, [inRoot('out', 'main', 'cli.js'), ...args], { isCommand: true, isPatient }))
 }, FAILED)
