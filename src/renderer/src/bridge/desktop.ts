@@ -48,14 +48,14 @@ export async function saveFile(suggestedName: string, content: string | Uint8Arr
   return ok({ path: suggestedName })
 }
 
-/** A text file of the person's choice; null where none was chosen. */
-export async function openTextFile(title: string): Promise<Result<{ readonly name: string; readonly text: string } | null>> {
+/** A text file of the person's choice; null where none was chosen. A browser offers only files with these `extensions`. */
+export async function openTextFile(title: string, extensions: readonly string[]): Promise<Result<{ readonly name: string; readonly text: string } | null>> {
   const api = desktopApi()
   if (api) return api.openTextFile(title)
   return new Promise((resolve) => {
     const input = document.createElement('input')
     input.type = 'file'
-    input.accept = '.pem,.crt,.cer,.key,.txt'
+    input.accept = extensions.join()
     input.setAttribute('aria-label', title)
     input.addEventListener('cancel', () => resolve(ok(null)))
     input.addEventListener('change', () => {

@@ -14,7 +14,7 @@ const chosen = ref<string | null>(null)
 const PEM_CHARACTERS_MAX = 256 * 1024
 
 async function choose(): Promise<void> {
-  const result = await openTextFile(props.label)
+  const result = await openTextFile(props.label, ['.pem', '.crt', '.cer', '.key', '.txt'])
   if (!result.ok) return toasts.fail(t('attach.errors.file'), result.error)
   if (result.value === null) return
   model.value = result.value.text

@@ -54,7 +54,7 @@ function take(): void {
   query.value = ''
 }
 async function openFile(): Promise<void> {
-  const file = await openTextFile(say('openFile'))
+  const file = await openTextFile(say('openFile'), ['.json'])
   if (!file.ok) toasts.fail(say('notOpened'), file.error)
   else if (file.value) emit('open', readFile(file.value.text))
 }
