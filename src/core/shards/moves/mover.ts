@@ -22,7 +22,7 @@ export const MOVE_LIMITS = {
   /** Between two looks at a transaction that holds keys: while the slots are closed, and while it is in doubt. */
   closedPauseMs: 5,
   inDoubtPauseMs: 200,
-  /** The target's disks are checked after this much was copied. */
+  /** The target's disks and the size of the source are checked after this much was copied. */
   spaceCheckBytes: 1024 * 1024,
 }
 export type MoveLimits = Readonly<typeof MOVE_LIMITS>
@@ -60,6 +60,8 @@ export class Mover {
   #pageBytes: number
   #fastestMs = Infinity
   #uncheckedBytes = 0
+  /** How much more the source held than the target at the last check, and in how many checks in a row that grew. */
+  #behind = { bytes: Infinity, checks: 0 }
 
   constructor(host: MoveHost, move: Move) {
     this.move = move
@@ -152,6 +154,16 @@ export class Mover {
     return this.#isFrozen || (yield* this.#host.hasSpace(this.move.to, this.#progress.totalBytes - this.#progress.copiedBytes))
   }
 
+  /** A round never ends while new keys or items come faster than they are copied, so the sizes are compared too. */
+  * #checkSizes(): Procedure<Ending | 'open'> {
+    const source = this.#readSource(yield* this.#calls.status(this.move.from))
+    if (source !== 'open') return source
+    const bytes = this.#progress.totalBytes - this.#progress.copiedBytes
+    this.#behind = { bytes, checks: !this.#isFrozen && bytes > this.#behind.bytes ? this.#behind.checks + 1 : 0 }
+    if (this.#behind.checks >= this.#limits.stalledRoundsMax) return 'too-fast'
+    return (yield* this.#hasSpace()) ? 'open' : 'no-space'
+  }
+
   /** A transaction that outlasts the closing is in doubt. The slots then stay open until it has ended, and the copy keeps up. */
   * #copyAndFreeze(): Procedure<Ending> {
     const { id, from } = this.move
@@ -207,7 +219,8 @@ export class Mover {
     const { pageBytesMin, pageBytesMax, pageDelayMs, spaceCheckBytes } = this.#limits
     const copy = this.#copy
     if (this.#state !== 'moving' || copy === null) return null
-    if (this.#uncheckedBytes >= spaceCheckBytes && !(yield* this.#hasSpace())) return 'no-space'
+    const checked = this.#uncheckedBytes >= spaceCheckBytes ? yield* this.#checkSizes() : 'open'
+    if (checked !== 'open') return checked
     const page = yield* this.#calls.page(from, { id, cursor: copy.cursor, bytesMax: isUrgent ? pageBytesMax : this.#pageBytes })
     if (page === null) return null
     // The source has lost changes that the target holds: it was forced to go on from an older state.

@@ -169,6 +169,16 @@ describe('a move is taken back', () => {
     expect(story.outcome).toBe('too-fast')
   })
 
+  it.each([[4, 'too-fast'], [1, 'done']])('if a queue grows faster than it is copied, so that the first round never ends (%i jobs a page: %s)', (jobs, outcome) => {
+    const story = new Story()
+    const enqueue = (count: number): void => { for (let each = 0; each < count; each++) story.write({ kind: 'enqueue', key: story.key, value: utf8Encode('job'.repeat(30)) }) }
+    enqueue(100)
+    story.onAsked = (ask) => { if (stepOf(ask) === 'load' && story.asked.length < 400) enqueue(jobs) }
+    story.finish(story.plan({ pageBytesMin: 500, pageBytesMax: 500, spaceCheckBytes: 500 }))
+    story.expectSound()
+    expect(story.outcome).toBe(outcome)
+  })
+
   it('if the copy differs from its source', () => {
     const story = new Story()
     story.runUntil('freeze')
