@@ -28,6 +28,8 @@ export interface ShardsProgress {
   readonly slots: number
   /** The groups whose members or leader have yet to change. */
   readonly groupsLeft: readonly number[]
+  /** A group that has given all its slots away, and has not ended yet. */
+  readonly endingGroup?: number
   /** Null until there is enough progress to estimate it, and while the change waits. */
   readonly leftMs: number | null
   /** Group 0 is the configuration group. */

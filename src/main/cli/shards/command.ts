@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Argument, Command, Option } from 'commander'
 import type { ClusterInfo } from '../../../contract/clusters'
 import { isUnderWay } from '../../../contract/operations'
-import type { ShardChange } from '../../../contract/shards'
+import type { ShardChange, ShardsState } from '../../../contract/shards'
 import { fail, ok, type Result } from '../../../core/base'
 import { isUnfinished, parseSlots, SLOTS } from '../../../core/shards'
 import type { ConsoleClient } from '../../../wire/client'
@@ -13,7 +13,7 @@ import { failed, inForm, printable, printed, type Outcome } from '../outcome'
 import { personHere } from '../person'
 import { onCluster } from '../sandbox'
 import { withCommonOptions, type CommonOptions } from '../ssh-options'
-import { describePlan, describeShards, planDocument, progressInWords, shardsDocument, waitInWords } from './words'
+import { delayInWords, describePlan, describeShards, planDocument, progressInWords, shardsDocument } from './words'
 
 const ACTIONS = ['add', 'remove', 'move', 'balance', 'undo'] as const
 type Action = (typeof ACTIONS)[number]
@@ -93,11 +93,13 @@ async function planned(connection: ConsoleClient, info: ClusterInfo, change: Sha
   return printed(describePlan(plan.value), refused === null || isEven(change, refused.code) ? EXIT.ok : EXIT.failed, planDocument(plan.value))
 }
 
+const isRunning = ({ groups, moves }: ShardsState): boolean => moves.some(isUnfinished) || groups.some(({ isLeaving }) => isLeaving)
+
 const isEven = ({ kind }: ShardChange, code: string): boolean => kind === 'balance' && code === 'nothing-to-do'
 
 async function changed(connection: ConsoleClient, info: ClusterInfo, change: ShardChange): Promise<Outcome> {
   const before = change.kind === 'continue' ? await connection.call('shards.state', { clusterId: info.id }) : null
-  if (before?.ok === true && before.value.moves.some(isUnfinished)) return describedAfter(connection, info, false)
+  if (before?.ok === true && isRunning(before.value)) return describedAfter(connection, info, false)
   const begun = await connection.call('shards.change', { clusterId: info.id, change })
   if (begun.ok) return describedAfter(connection, info, false)
   return isEven(change, begun.error.code) ? described(connection, info, [begun.error.message]) : failed(begun.error)
@@ -111,6 +113,8 @@ async function cancelled(connection: ConsoleClient, info: ClusterInfo): Promise<
 const LOOK_MS = 100
 /** A move waits for a moment at every election and every commit. That is not worth a line. */
 const WAIT_TOLD_AFTER_MS = 1_000
+/** Every group that is removed lives a second longer than its slots. */
+const END_TOLD_AFTER_MS = 3_000
 
 /** Shows the progress until the change has ended. */
 async function describedAfter(connection: ConsoleClient, info: ClusterInfo, isCancelling: boolean): Promise<Outcome> {
@@ -126,11 +130,11 @@ async function describedAfter(connection: ConsoleClient, info: ClusterInfo, isCa
       if (operation?.phase === 'cancelled' && !isCancelling) return failed({ code: 'cancelled', message: 'The change was cancelled before it was done.', hint: 'Slots that had moved stay where they are. Go on with --continue, or undo it.' })
       // The console shows a change that it has not begun after its next look at the members.
       const now = operation?.phase === 'done' || isCancelling ? null : await connection.call('shards.state', { clusterId: info.id })
-      if (now?.ok === true && now.value.moves.some(isUnfinished)) continue
+      if (now?.ok === true && isRunning(now.value)) continue
       return described(connection, info, operation === null ? [] : [operation.phase === 'done' ? 'The change is done.' : 'The change was cancelled. Go on with --continue, or undo it.'])
     }
-    const text = operation.shards?.waitsFor ? `The move ${waitInWords(operation.shards.waitsFor)}.` : ''
-    if (text !== wait.text) wait = { text, dueMs: text === '' ? Infinity : performance.now() + WAIT_TOLD_AFTER_MS }
+    const text = operation.shards ? delayInWords(operation.shards) : ''
+    if (text !== wait.text) wait = { text, dueMs: text === '' ? Infinity : performance.now() + (operation.shards?.waitsFor ? WAIT_TOLD_AFTER_MS : END_TOLD_AFTER_MS) }
     if (performance.now() >= wait.dueMs) {
       person.say(text)
       wait = { text, dueMs: Infinity }

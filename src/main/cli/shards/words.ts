@@ -1,5 +1,5 @@
 /** The groups of a sharded cluster, plans, progress and losses, for people and for programs. */
-import type { Operation } from '../../../contract/operations'
+import type { Operation, ShardsProgress } from '../../../contract/operations'
 import type { Losses, ShardMove, ShardsPlan, ShardsState } from '../../../contract/shards'
 import type { MoveProgress, SlotRanges } from '../../../core/observation'
 import { bytesInWords, countInWords, durationInWords, ENGLISH } from '../../../core/observe'
@@ -15,9 +15,15 @@ const slotsInWords = (count: number): string => `${countInWords(count)} ${count 
 const about = (bytes: number | null): string => (bytes === null ? 'size not known' : `about ${bytesInWords(bytes)}`)
 const routeOf = ({ slots, from, to }: Pick<ShardMove, 'slots' | 'from' | 'to'>): string => `${slotsInWords(slotsIn(slots).length)} from group ${from} to group ${to} (${someOf(slots)})`
 
-export function waitInWords(waitsFor: NonNullable<MoveProgress['waitsFor']>): string {
+function waitInWords(waitsFor: NonNullable<MoveProgress['waitsFor']>): string {
   if ('transaction' in waitsFor) return `waits for transaction ${waitsFor.transaction}, which holds keys of the slots and is in doubt`
   return `waits for ${waitsFor.group === CONFIGURATION_GROUP ? 'the configuration group' : `group ${waitsFor.group}`}, which does not answer`
+}
+
+/** Empty unless the change waits. */
+export function delayInWords({ waitsFor, endingGroup }: ShardsProgress): string {
+  if (waitsFor !== null) return `The move ${waitInWords(waitsFor)}.`
+  return endingGroup === undefined ? '' : `Group ${endingGroup} ends once it has a leader, and its transactions and sagas have ended. \`quorate data transactions\` lists them.`
 }
 
 function moveInWords({ state, failure, progress }: ShardMove): string {
@@ -29,13 +35,13 @@ function moveInWords({ state, failure, progress }: ShardMove): string {
 /** Null unless slots or replicas move. */
 export function progressInWords({ phase, shards }: Operation): string | null {
   if (shards === undefined) return null
-  const { slots, slotsMoved, groupsLeft, leftMs, waitsFor } = shards
+  const { slots, slotsMoved, groupsLeft, leftMs } = shards
   return [
     ...(phase === 'cancelling' ? ['It is being cancelled.'] : []),
     ...(slots > 0 ? [`${countInWords(slotsMoved)} of ${slotsInWords(slots)} moved${leftMs === null ? '' : `, about ${durationInWords(leftMs)} left`}.`] : []),
     ...(groupsLeft.length > 0 ? [`Groups that still change their members: ${groupsLeft.join(', ')}.`] : []),
-    ...(waitsFor === null ? [] : [`The move ${waitInWords(waitsFor)}.`]),
-  ].join(' ') || null
+    delayInWords(shards),
+  ].join(' ').trim() || null
 }
 
 export function describeShards(name: string, { version, commit, groups, moves }: ShardsState): string {

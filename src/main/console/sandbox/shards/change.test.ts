@@ -3,7 +3,7 @@ import path from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { ok } from '../../../../core/base'
 import { PROTOCOL_NAMES } from '../../../../core/protocols'
-import { firstTable } from '../../../../core/shards'
+import { changeTable, firstTable } from '../../../../core/shards'
 import { checkShards, type ShardChange } from '../../../../contract/shards'
 import { askedSandbox, FakeAgent, madeUpHome, startCluster, stateIn } from '../agents.fixture'
 import { readClusterFiles } from '../cluster-file'
@@ -98,4 +98,13 @@ it('the time left follows from the pace so far', () => {
   const progressOf = slotProgress()
   const leftAt = (copiedBytes: number, nowMs: number) => progressOf({ table, progress: [{ id: 1, copiedBytes, totalBytes: 100, waitsFor: null }] }, nowMs).leftMs
   expect([leftAt(10, 5_000), leftAt(40, 8_000)]).toEqual([null, 6_000])
+})
+
+it('a removal whose slots have all moved names the group that has yet to end', () => {
+  const first = firstTable(2, ['n1', 'n2', 'n3'].map((id) => ({ id, zone: id })))
+  const changed = first.ok ? changeTable(first.value, { kind: 'remove', after: 0, group: 2 }) : first
+  if (!changed.ok) expect.fail()
+  const [table, progressOf] = [changed.value, slotProgress()]
+  expect(progressOf({ table, progress: [] }, 0).endingGroup).toBeUndefined()
+  expect(progressOf({ table: { ...table, moves: table.moves.map((move) => ({ ...move, state: 'done' })) }, progress: [] }, 1).endingGroup).toBe(2)
 })

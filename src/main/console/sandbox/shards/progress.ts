@@ -12,7 +12,7 @@ const slotsOf = (moves: readonly Move[]): number => moves.flatMap(({ slots }) =>
 /** Returns a function that estimates the time left from the pace since its first call. */
 export function slotProgress(): (placement: PlacementObservation, nowMs: number) => Omit<ShardsProgress, 'groupsLeft'> {
   let first: { readonly copied: number; readonly atMs: number } | undefined
-  return ({ table: { moves }, progress }, nowMs) => {
+  return ({ table: { groups, moves }, progress }, nowMs) => {
     const shareOf = ({ id, state }: Move): number => {
       const { copiedBytes = 0, totalBytes = 0 } = progress.find((each) => each.id === id) ?? {}
       return state === 'done' || state === 'ending' ? 1 : state === 'moving' && totalBytes > 0 ? Math.min(1, copiedBytes / totalBytes) : 0
@@ -22,7 +22,8 @@ export function slotProgress(): (placement: PlacementObservation, nowMs: number)
     const waitsFor = progress.find((each) => each.waitsFor !== null && moves.some((move) => move.id === each.id && isUnfinished(move)))?.waitsFor ?? null
     const isGoing = waitsFor === null && copied > first.copied && copied < slots && moves.every(({ failure }) => failure === null)
     const leftMs = isGoing ? Math.round(((nowMs - first.atMs) * (slots - copied)) / (copied - first.copied)) : null
-    return { slots, slotsMoved: slotsOf(moves.filter(({ state }) => state === 'done' || state === 'ending')), leftMs, waitsFor }
+    const ending = moves.some(isUnfinished) ? undefined : groups.find(({ isLeaving }) => isLeaving)
+    return { slots, slotsMoved: slotsOf(moves.filter(({ state }) => state === 'done' || state === 'ending')), leftMs, waitsFor, ...(ending && { endingGroup: ending.id }) }
   }
 }
 

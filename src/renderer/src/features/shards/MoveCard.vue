@@ -57,6 +57,7 @@ const command = computed(() => {
       </p>
       <MoveBar v-if="moves.length > 0" :moves="moves" />
       <p v-if="progress?.groupsLeft.length" class="hint">{{ t('shards.moves.groupsLeft', { groups: progress.groupsLeft.join(', ') }) }}</p>
+      <p v-if="progress?.endingGroup" class="hint">{{ t('shards.moves.ending', { group: progress.endingGroup }) }}</p>
       <Notice v-if="failed" :severity="failed.failure === 'cancelled' ? 'info' : 'warning'">
         {{ say({ key: 'shards.taken-back', parameters: { count: failed.slotCount, from: failed.from, to: failed.to, whyKey: `shards.failure.${failed.failure}` } }) }}
       </Notice>

@@ -38,6 +38,7 @@ export default {
       titles: { create: 'Members change', add: 'Group {group} joins', remove: 'Group {group} leaves', move: 'Slots move', balance: 'Balance', undo: 'Undo' },
       note: 'clients write on', last: 'the last change', running: 'Under way', left: '{time} left', done: 'Done', stopped: 'Stopped', waits: 'Waits for {what}', moved: '{moved} of {all} slots have moved.',
       leg: '{n} from {from} to {to}', states: { done: 'moved', moving: '{share}', waiting: 'to come', stuck: 'waits', 'taken-back': 'taken back' },
+      ending: 'Group {group} ends once it has a leader, and its transactions and sagas have ended.',
       groupsLeft: 'Members or leaders have yet to change in: {groups}.', cancelHint: 'Cancel ends it here: slots that have moved stay, and Undo brings them back.', undo: 'Undo…', continue: 'Continue…',
     },
   },

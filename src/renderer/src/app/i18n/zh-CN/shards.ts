@@ -36,6 +36,7 @@ export default {
       titles: { create: '成员变更', add: '组 {group} 加入', remove: '组 {group} 退出', move: '槽位迁移', balance: '均衡', undo: '撤销' },
       note: '客户端可继续写入', last: '最近一次变更', running: '进行中', left: '还需 {time}', done: '已完成', stopped: '已停止', waits: '正在等待{what}', moved: '{all} 个槽位中已迁移 {moved} 个。',
       leg: '{n} 个：{from} → {to}', states: { done: '已迁移', moving: '{share}', waiting: '待迁移', stuck: '等待中', 'taken-back': '已撤回' },
+      ending: '组 {group} 将在有领导者、且其事务和 Saga 都结束后终止。',
       groupsLeft: '以下组的成员或领导者尚待变更：{groups}。', cancelHint: '取消会就此停止：已迁移的槽位保持不动，“撤销”可将其迁回。', undo: '撤销…', continue: '继续…',
     },
   },
