@@ -154,12 +154,12 @@ export class Mover {
     return this.#isFrozen || (yield* this.#host.hasSpace(this.move.to, this.#progress.totalBytes - this.#progress.copiedBytes))
   }
 
-  /** A round never ends while new keys or items come faster than they are copied, so the sizes are compared too. */
-  * #checkSizes(): Procedure<Ending | 'open'> {
+  /** The first round never ends while new keys or items come faster than they are copied. Later rounds repeat entries, so sizes say nothing there. */
+  * #checkSizes(isFirstRound: boolean): Procedure<Ending | 'open'> {
     const source = this.#readSource(yield* this.#calls.status(this.move.from))
     if (source !== 'open') return source
     const bytes = this.#progress.totalBytes - this.#progress.copiedBytes
-    this.#behind = { bytes, checks: !this.#isFrozen && bytes > this.#behind.bytes ? this.#behind.checks + 1 : 0 }
+    this.#behind = { bytes, checks: isFirstRound && bytes > this.#behind.bytes ? this.#behind.checks + 1 : 0 }
     if (this.#behind.checks >= this.#limits.stalledRoundsMax) return 'too-fast'
     return (yield* this.#hasSpace()) ? 'open' : 'no-space'
   }
@@ -219,7 +219,7 @@ export class Mover {
     const { pageBytesMin, pageBytesMax, pageDelayMs, spaceCheckBytes } = this.#limits
     const copy = this.#copy
     if (this.#state !== 'moving' || copy === null) return null
-    const checked = this.#uncheckedBytes >= spaceCheckBytes ? yield* this.#checkSizes() : 'open'
+    const checked = this.#uncheckedBytes >= spaceCheckBytes ? yield* this.#checkSizes(copy.cursor.slot < SLOTS) : 'open'
     if (checked !== 'open') return checked
     const page = yield* this.#calls.page(from, { id, cursor: copy.cursor, bytesMax: isUrgent ? pageBytesMax : this.#pageBytes })
     if (page === null) return null
