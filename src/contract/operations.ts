@@ -39,6 +39,8 @@ export interface ShardsProgress {
 export interface Operation extends v.InferOutput<typeof operationSchema> {
   /** `cancelling`: it ends once the member at hand is done. */
   readonly phase: 'running' | 'cancelling' | 'done' | 'cancelled' | 'failed'
+  /** Left out while it is under way. */
+  readonly endedAtMs?: number
   /** Why it stopped before the end, and what to do. */
   readonly failure: Failure | null
   /** Left out unless slots or replicas move. */

@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import { fail, ok, type Failure, type Result } from '../core/base'
 import type { ProtocolName } from '../core/machine'
 import type { Move, MoveProgress, ShardTable, SlotRanges } from '../core/observation'
-import { PROTOCOLS, type ProtocolOptions } from '../core/protocols'
+import { optionNames, PROTOCOLS, type OptionName, type ProtocolOptions } from '../core/protocols'
 import { GROUPS_MAX, REPLICAS } from '../core/shards'
 import { call } from './define'
 import { clusterId } from './fields'
@@ -15,6 +15,7 @@ export const SHARD_NODES_MIN = REPLICAS
 export const SHARD_NODES_MAX = 9
 export const COMMIT_PROTOCOLS = ['two-phase', 'three-phase'] as const satisfies readonly ShardTable['commit'][]
 export const THREE_PHASE_WARNING = 'Three-phase commit is for learning. During a partition, one group may commit what another aborts.'
+export const EVEN_ALREADY = 'Nothing to balance: no group has more slots than the bound, and replicas and leaders are spread.'
 
 export interface ShardedShape {
   readonly protocol: ProtocolName
@@ -38,6 +39,9 @@ export function checkShards({ protocol, nodes, shards, commit, options, isOnHost
   if (commit === 'three-phase' && isOnHosts) return refused(`${THREE_PHASE_WARNING} So only local clusters have it.`, 'Choose two-phase, or leave the hosts out.')
   return checkShardOptions(options)
 }
+
+/** The options that a cluster takes. A sharded one has no `prefer`: its table names the leader of each group. */
+export const optionsOffered = (protocol: ProtocolName, isSharded: boolean): readonly OptionName[] => optionNames(protocol).filter((name) => !isSharded || name !== 'prefer')
 
 export function checkShardOptions({ prefer = [] }: ProtocolOptions = {}): Result<undefined, 'invalid-input'> {
   return prefer.length === 0 ? ok() : fail('invalid-input', 'A sharded cluster has no option prefer: each group has its own leader.', 'Use `quorate cluster transfer NODE --group GROUP`.')

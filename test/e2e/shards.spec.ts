@@ -34,6 +34,8 @@ async function grow(page: Page): Promise<void> {
   await inBothThemes(page, 'shards-plan')
   await plan.getByRole('button', { name: 'Start' }).click()
   await expect(region(page, 'Group 4 joins')).toContainText(/Done\s*256 of 256 slots have moved\./, PATIENT)
+  // The plan had the focus, and is gone.
+  await expect(page.getByRole('main').locator(':focus')).toContainText('Group 4 joins')
   await expect(sentence(page)).toHaveText(/^Writes go on\. Each of 4 groups can lose 1\./, PATIENT)
 }
 

@@ -56,7 +56,7 @@ export function parseSlots(text: string): Result<readonly number[], 'bad-slots'>
   for (const range of text === '' ? [] : text.split(',')) {
     const [, first, last = first] = /^\s*(\d{1,9})(?:-(\d{1,9}))?\s*$/.exec(range) ?? []
     if (!(Number(first) <= Number(last) && Number(last) < SLOTS)) {
-      return fail('bad-slots', `"${range.slice(0, 40)}" is no range of slots.`, `Slots go from 0 to ${SLOTS - 1}. Write them as 0-41,300.`)
+      return fail('bad-slots', `"${range.slice(0, 40)}" is not a slot or a range of slots.`, `Slots go from 0 to ${SLOTS - 1}. Write them as 0-41,300.`)
     }
     isNamed.fill(1, Number(first), Number(last) + 1)
   }

@@ -3,7 +3,8 @@ import { Command, Option } from 'commander'
 import type { ClusterInfo } from '../../contract/clusters'
 import type { Operation } from '../../contract/operations'
 import type { OptionsPlan, SandboxState } from '../../contract/sandbox'
-import { countsMembers, OPTION_NAMES, optionNames, OPTIONS, optionsOf, PROTOCOLS, type OptionChange, type OptionName, type ProtocolOptions } from '../../core/protocols'
+import { optionsOffered } from '../../contract/shards'
+import { countsMembers, OPTION_NAMES, OPTIONS, optionsOf, PROTOCOLS, type OptionChange, type OptionName, type ProtocolOptions } from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
 import { EXIT, EXIT_CODES_HELP } from './exit-codes'
 import { dataOption, type Finish } from './fault-command'
@@ -83,7 +84,7 @@ function inForce({ nodes }: SandboxState, option: OptionName): string {
 export function describeOptions(info: Pick<ClusterInfo, 'name' | 'id'>, state: SandboxState): string {
   const heading = `${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}): ${state.phase}`
   const { options: next } = state
-  const rows = optionNames(state.protocol).map((option) => [`  ${OPTIONS[option].notation}`, inForce(state, option), valueOf(next, option), valueOf(optionsOf(state.protocol), option), HOW[OPTIONS[option].changes]])
+  const rows = optionsOffered(state.protocol, state.shards !== undefined).map((option) => [`  ${OPTIONS[option].notation}`, inForce(state, option), valueOf(next, option), valueOf(optionsOf(state.protocol), option), HOW[OPTIONS[option].changes]])
   return [heading, columns([['  OPTION', 'IN FORCE', 'FROM THE NEXT START', 'DEFAULT', 'CHANGES'], ...rows]), ...(state.operation?.kind === 'options' ? [describeChange(state.operation)] : [])].join('\n')
 }
 

@@ -43,7 +43,7 @@ async function choose(connection: ConsoleClient, name: string | undefined): Prom
   if (name === undefined) {
     const [only, another] = listed.value
     if (only === undefined) return fail('not-found', 'There is no local cluster.', 'Make one with `quorate cluster up`.')
-    return another === undefined ? ok(only) : fail('usage', `There are several local clusters: ${names}.`, 'Say which with --cluster NAME.')
+    return another === undefined ? ok(only) : fail('usage', `There are several local clusters: ${names}.`, 'Say which: with --cluster NAME, or with its name where --help shows [name].')
   }
   const found = listed.value.find((each) => each.id === name) ?? listed.value.find((each) => each.name === name)
   return found === undefined ? fail('not-found', `There is no local cluster called ${name}.`,
@@ -199,7 +199,10 @@ export async function up(connection: Calls, wanted: Wanted): Promise<Outcome> {
     return failed({ code: 'usage', message: `${name} exists already, ${state.value.shards ? `with ${state.value.shards.commit} commit` : 'without shards'}.`, hint: 'Give the new cluster another name.' })
   }
   const started = await connection.call('sandbox.start', { clusterId: known.id })
-  return started.ok ? describeStarted(connection, known) : failed(started.error)
+  if (!started.ok) return failed(started.error)
+  const outcome = await describeStarted(connection, known)
+  const kept = `${name} exists already, and keeps the groups that it has. \`quorate cluster shards ${name} add\` adds one.`
+  return wanted.shards === undefined || outcome.stdout === undefined ? outcome : { ...outcome, stdout: `${printable(kept)}\n${outcome.stdout}` }
 }
 
 /** Takes up a cluster that another console left running on its hosts. */

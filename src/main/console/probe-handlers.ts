@@ -45,7 +45,8 @@ function targetOf(clusterId: string, options: SandboxHandlersOptions, live: Live
 
 export function openProbes(options: SandboxHandlersOptions, live: Live, health: Health): Probes {
   const { nowMs, onEvent, sandbox } = options
-  const onStart = ({ clusterId, settings: { consistency: level, seconds, faults } }: ProbeRun) => {
+  const onStart = ({ clusterId, settings: { consistency, model, seconds, faults } }: ProbeRun) => {
+    const level = model === 'kv' ? consistency : model
     onEvent(consoleEvent('operation-probe', 'event.probe-started', { atMs: nowMs(), clusterId }, { level, seconds }))
     const quiet = { clusterId, members: [], rule: null, reason: 'A probe makes faults', fromMs: null }
     const silence = faults.length === 0 ? null : health.handlers['silences.add']({ ...quiet, untilMs: nowMs() + seconds * 1_000 + AFTERMATH_MS })

@@ -21,7 +21,7 @@ export async function transactionAnswer({ client, timeoutMs, wrote }: Reached, t
       wrote?.(writtenBy(transaction))
       const { id, groups, values } = outcome
       const read = transaction.read.map((key, at) => ({ key, value: values[at] ?? null }))
-      const head = groups.length > 1 ? `The transaction was committed in groups ${groups.join(', ')}.` : 'The transaction was committed.'
+      const head = groups.length > 1 ? `The transaction was committed in groups ${groups.toSorted((one, other) => one - other).join(', ')}.` : 'The transaction was committed.'
       return ok({
         outcome: 'done', text: read.length === 0 ? head : `${head}\n${columns(read.map(({ key, value }) => [onOneLine(key), value === null ? '(nothing)' : onOneLine(valueText(value))]))}`,
         fields: { id, ...(client.shards && { groups }), read: read.map(({ key, value }) => ({ key, ...(value === null ? { value } : valueFields(value)) })) },

@@ -54,7 +54,7 @@ ${EXIT_CODES_HELP}`)
 }
 
 export const parseGroup = (text: string): Result<number, 'usage'> =>
-  (/^\d{1,9}$/.test(text) ? ok(Number(text)) : fail('usage', `"${text}" is no group.`, 'Give its number, from 1 up. `quorate cluster shards NAME` lists the groups.'))
+  (/^\d{1,9}$/.test(text) ? ok(Number(text)) : fail('usage', `"${text}" is not a group.`, 'Give its number, from 1 up. `quorate cluster shards NAME` lists the groups.'))
 
 /** Null if no change is to begin. `--cancel` and `--continue` mean the last change, whether or not its action is repeated. */
 export function changeOf(action: Action | undefined, what: string | undefined, { to, cancel, continue: goesOn, dryRun }: Omit<Given, 'data'>): Result<ShardChange | null, 'usage'> {
@@ -107,7 +107,8 @@ async function changed(connection: ConsoleClient, info: ClusterInfo, change: Sha
 
 async function cancelled(connection: ConsoleClient, info: ClusterInfo): Promise<Outcome> {
   const asked = await connection.call('sandbox.cancel', { clusterId: info.id, kind: 'shards' })
-  return asked.ok ? describedAfter(connection, info, true) : failed(asked.error)
+  if (asked.ok) return describedAfter(connection, info, true)
+  return failed(asked.error.code === 'wrong-state' ? { ...asked.error, message: 'No change of the groups can be cancelled now.', hint: `\`quorate cluster shards ${info.name} undo\` moves back what the last change has moved.` } : asked.error)
 }
 
 const LOOK_MS = 100

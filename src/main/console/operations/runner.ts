@@ -210,7 +210,7 @@ export class Runner {
 
   private async end(phase: Operation['phase'], failure: Failure | null, step?: Step, at: MemberStep = 'waiting'): Promise<void> {
     const operation = step === undefined ? this.current : this.with(step, at)
-    await this.enter(operation && { ...operation, phase, failure })
+    await this.enter(operation && { ...operation, phase, failure, endedAtMs: this.options.nowMs() })
   }
 
   /** If this cannot be written, the next console begins at an earlier step, which does no harm. */

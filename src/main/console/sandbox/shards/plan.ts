@@ -2,7 +2,7 @@
 import { fail, ok, type Failure, type Result } from '../../../../core/base'
 import type { NodeObservation, ShardTable } from '../../../../core/observation'
 import { changeTable, CONFIGURATION_GROUP, groupOf, isUnfinished, REPLICAS, slotsIn, type PlanChange, type ShardNode, type TableRefusal } from '../../../../core/shards'
-import type { ShardChange, ShardsPlan, ShardsRefusal } from '../../../../contract/shards'
+import { EVEN_ALREADY, type ShardChange, type ShardsPlan, type ShardsRefusal } from '../../../../contract/shards'
 import { answeringIn, groupIn, groupInWords, groupOfEntry, hasMembers, sizeOf } from './groups'
 
 /** What a move takes on loopback, apart from its copy, and how fast that is. */
@@ -84,5 +84,5 @@ function refusalOf({ observations }: Scene, { added, removed, moves, replicas, l
   const silent = replicas.flatMap(({ from, to }) => to.filter((each) => !from.includes(each))).find((each) => !answeringIn(observations).includes(each))
   if (silent !== undefined) return fail('wrong-state', `${silent} does not answer, and would get replicas.`, 'Bring it back, replace it or remove it first.').error
   const mayLead = leaders.filter(({ to }) => answeringIn(observations).includes(to))
-  return [added, removed, moves, replicas, mayLead].some(({ length }) => length > 0) ? null : fail('nothing-to-do', 'Slots, replicas and leaders are even already.').error
+  return [added, removed, moves, replicas, mayLead].some(({ length }) => length > 0) ? null : fail('nothing-to-do', EVEN_ALREADY).error
 }

@@ -2,16 +2,17 @@
 /** The options of a local cluster as fields of a form, made of their descriptions. Options that are held cannot be chosen now, and say why. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { optionsOffered } from '../../../../contract/shards'
 import type { OptionValue, ProtocolName } from '../../../../core/machine'
-import { countsMembers, levelsOf, optionNames, optionOf, type OptionName, type ProtocolOptions } from '../../../../core/protocols'
+import { countsMembers, levelsOf, optionOf, type OptionName, type ProtocolOptions } from '../../../../core/protocols'
 import { Field, Notice, NumberInput, Segmented, Switch } from '../../ui'
 import PreferenceList from './PreferenceList.vue'
 
 /** An option that is left out has its default. */
 const chosen = defineModel<ProtocolOptions>({ required: true })
-const props = defineProps<{ protocol: ProtocolName; /** The members with data. */ members: readonly string[]; held?: Partial<Readonly<Record<OptionName, string>>>; disabled?: boolean }>()
+const props = defineProps<{ protocol: ProtocolName; isSharded: boolean; /** The members with data. */ members: readonly string[]; held?: Partial<Readonly<Record<OptionName, string>>>; disabled?: boolean }>()
 const { t } = useI18n({ useScope: 'global' })
-const fields = computed(() => optionNames(props.protocol).map((name) => {
+const fields = computed(() => optionsOffered(props.protocol, props.isSharded).map((name) => {
   const option = optionOf(props.protocol, name)
   const value: OptionValue = chosen.value[name] ?? option.default
   // Each way of a choice has a hint of its own.

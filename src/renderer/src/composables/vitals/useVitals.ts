@@ -42,7 +42,8 @@ function useCast(clusterId: string) {
   const derivation = useDerivation(clusterId)
   const members = useSteadyIn(() => derivation.value?.topology.nodes ?? [], ['id', 'name', 'stale', 'reachability'])
   const issues = useSteadyIn(() => derivation.value?.issues ?? [], ['nodeId', 'code'])
-  const leaderId = computed(() => (derivation.value && 'value' in derivation.value.leader ? derivation.value.leader.value : null))
+  // In a sharded cluster the members' roles are those of the configuration group.
+  const leaderId = computed(() => (derivation.value?.shards ? derivation.value.shards.configuration.leaderId : derivation.value && 'value' in derivation.value.leader ? derivation.value.leader.value : null))
   return useSteady(() => members.value.map(({ id, name, stale, reachability }) => ({
     id, name, stale, reachability, leads: leaderId.value === id, issues: issues.value.filter(({ nodeId }) => nodeId === id).map(({ code }): string => code),
   })))

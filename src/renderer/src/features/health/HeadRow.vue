@@ -8,15 +8,16 @@ import { useFormat, useSentence } from '../../composables'
 import { shareOf, type TimeRange } from '../../composables/charts/range'
 import { glyphOf } from '../../composables/drawing/drawing'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
+import { electionsOf } from './elections'
 
-const props = defineProps<{ columns: readonly TopologyNode[]; heads: readonly string[]; events: readonly RecordedEvent[]; range: TimeRange; isLeaderless: boolean; hasPrimary: boolean }>()
+const props = defineProps<{ columns: readonly TopologyNode[]; heads: readonly string[]; events: readonly RecordedEvent[]; range: TimeRange; isLeaderless: boolean; hasPrimary: boolean; isSharded: boolean }>()
 const kept = defineModel<string | null>('kept', { required: true })
 const emit = defineEmits<{ point: [nodeId: string | null] }>()
 const { t } = useI18n()
 const tell = useSentence()
 const format = useFormat()
 
-const reigns = computed(() => props.events.filter(({ kind }) => kind === 'leader-elected').flatMap(({ id, atMs, sentence }, index, all) => {
+const reigns = computed(() => electionsOf(props.events, props.isSharded).flatMap(({ id, atMs, sentence }, index, all) => {
   const [from, to] = [Math.max(0, shareOf(props.range, atMs)), Math.min(1, shareOf(props.range, all[index + 1]?.atMs ?? Infinity))]
   const { leader = '', fenceKey, fence = '' } = sentence.parameters
   return from >= to ? [] : [{
@@ -28,7 +29,7 @@ const reigns = computed(() => props.events.filter(({ kind }) => kind === 'leader
 
 <template>
   <div class="head" role="row">
-    <div class="name" role="columnheader">{{ t(isLeaderless ? 'leaderless.events' : hasPrimary ? 'health.primary' : 'health.elected') }}</div>
+    <div class="name" role="columnheader">{{ t(isLeaderless ? 'leaderless.events' : hasPrimary ? 'health.primary' : isSharded ? 'shards.elected' : 'health.elected') }}</div>
     <div class="band" role="cell">
       <span v-for="{ id, text, title, style } of reigns" :key="id" :title="title" :style="style">{{ text }}</span>
       <p v-if="reigns.length === 0" class="faint">{{ t(isLeaderless ? 'leaderless.none' : hasPrimary ? 'health.noNewPrimary' : 'health.noElection') }}</p>

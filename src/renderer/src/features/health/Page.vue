@@ -99,7 +99,7 @@ const outlook = computed(() => {
     <EmptyState v-else-if="members.length === 0" :title="t('page.nothingHeard')" :text="t('page.nothingHeardHint')" />
     <div v-else class="sheet" role="table" :aria-label="t('health.title')" :style="{ '--members': columns.length, '--name': `${namesWidthPx(heads)}px` }">
       <RowGroup v-slot="{ shown }" v-bind="shared" :rows="rows" :wanted="range" :marks="marks" @toggle="toggle">
-        <HeadRow v-model:kept="kept" :columns="columns" :heads="heads" :has-primary="hasPrimary" :events="events" :is-leaderless="isLeaderless" :range="shown" @point="pointed = $event" />
+        <HeadRow v-model:kept="kept" :columns="columns" :heads="heads" :has-primary="hasPrimary" :is-sharded="derivation?.shards !== undefined" :events="events" :is-leaderless="isLeaderless" :range="shown" @point="pointed = $event" />
       </RowGroup>
       <RowGroup v-if="coming.length > 0" v-bind="shared" :rows="coming" :wanted="ahead" :marks="aheadMarks" :outlook="outlook" @toggle="toggle">
         <div class="coming" role="row">

@@ -53,7 +53,7 @@ const tolerates = computed(() => (plan.value === null || plan.value.canLose === 
     :done="({ restarts }) => t(`options.dialog.${restarts.length > 0 ? 'begun' : 'remembered'}`)" @close="asking = null"
   >
     <template #default="{ busy }">
-      <OptionFields v-if="asking === 'change'" v-model="draft" :protocol="state.protocol" :members="electable" :held="held" :disabled="busy" />
+      <OptionFields v-if="asking === 'change'" v-model="draft" :protocol="state.protocol" :is-sharded="state.shards !== undefined" :members="electable" :held="held" :disabled="busy" />
       <section class="plan" :class="{ ruled: asking === 'change' }" :aria-label="t('options.dialog.plan')" :aria-busy="planned === null && !isSame">
         <h3>{{ t('options.dialog.plan') }}</h3>
         <p v-if="isSame" class="faint">{{ t('options.dialog.same') }}</p>

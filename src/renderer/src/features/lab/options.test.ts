@@ -40,12 +40,13 @@ describe('the options of a cluster', () => {
     expect(outdatedIn(stopped)).toEqual([])
   })
 
-  it('tell whom members of Raft prefer to lead, while they differ in it too; Paxos has no such thing', () => {
+  it('tell whom members of Raft prefer to lead, while they differ in it too; Paxos and sharded clusters have no such thing', () => {
     const preferring = { ...usual, prefer: ['n2', 'n1'] }
     const mixed = state({ options: preferring, nodes: [node('n1', usual), node('n2', preferring)] })
     expect(row(mixed, 'prefer')).toMatchObject({ inForce: { kind: 'differs', views: [{ value: { value: [] } }, { value: { value: ['n2', 'n1'] } }] }, change: 'rolling' })
     expect(outdatedIn(mixed)).toEqual(['n1'])
     expect(row(state({ protocol: 'paxos' }), 'prefer')).toBeUndefined()
+    expect(row(state({ shards: { commit: 'two-phase' } }), 'prefer')).toBeUndefined()
   })
 
   it('of the past are not known', () => expect(optionRows(state(), false).every(({ inForce, isDefault }) => inForce.kind === 'unknown' && inForce.why === 'past' && !isDefault)).toBe(true))

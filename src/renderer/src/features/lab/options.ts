@@ -1,7 +1,8 @@
 /** The options of a local cluster as a table: who runs with what, what is usual, and how each changes. Pure. */
 import { entriesKept, LEADER_OPTIONS, SNAPSHOT_AFTER_BYTES, type OptionValue } from '../../../../core/machine'
-import { countsMembers, optionChanges, optionNames, optionOf, OPTIONS, PROTOCOLS, type OptionName, type ProtocolOptions } from '../../../../core/protocols'
+import { countsMembers, optionChanges, optionOf, OPTIONS, PROTOCOLS, type OptionName, type ProtocolOptions } from '../../../../core/protocols'
 import type { SandboxState } from '../../../../contract/sandbox'
+import { optionsOffered } from '../../../../contract/shards'
 
 /** A value with what it takes to write it down. */
 export type Shown =
@@ -80,7 +81,7 @@ export function optionRows(state: SandboxState, isLive: boolean): readonly Optio
   const { protocol, nodes, timing: { tickMs, electionTicks, heartbeatTicks } } = state
   const runs = nodes.some(({ pid }) => pid !== null)
   const electionMs = electionTicks * tickMs
-  const chosen = optionNames(protocol).map((name) => chosenRow(state, name, OPTIONS[name].changes, (given) => shownAs(name, given[name] ?? optionOf(protocol, name).default)))
+  const chosen = optionsOffered(protocol, state.shards !== undefined).map((name) => chosenRow(state, name, OPTIONS[name].changes, (given) => shownAs(name, given[name] ?? optionOf(protocol, name).default)))
   const bytes = fixedRow('snapshotAfterBytes', { kind: 'bytes', value: SNAPSHOT_AFTER_BYTES }, runs)
   const fixed = PROTOCOLS[protocol].mayLie
     ? [signingRow(state, runs), fixedRow('checkpointInterval', null, runs), fixedRow('timeoutUnit', { kind: 'milliseconds', value: electionMs }, runs)]

@@ -56,6 +56,7 @@ const command = computed(() => {
         <span v-if="moves.length > 0">{{ t('shards.moves.moved', { moved: format.number(moved), all: format.number(slotsOfMoves(moves)) }) }}</span>
       </p>
       <MoveBar v-if="moves.length > 0" :moves="moves" />
+      <slot />
       <p v-if="progress?.groupsLeft.length" class="hint">{{ t('shards.moves.groupsLeft', { groups: progress.groupsLeft.join(', ') }) }}</p>
       <p v-if="progress?.endingGroup" class="hint">{{ t('shards.moves.ending', { group: progress.endingGroup }) }}</p>
       <Notice v-if="failed" :severity="failed.failure === 'cancelled' ? 'info' : 'warning'">

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Which group owns which slots at the moment of the time bar, what moves, and what a change would move. */
-import { computed, ref, shallowRef, watch } from 'vue'
+import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { ArrowRightLeft, Plus, Scale } from 'lucide-vue-next'
@@ -15,6 +15,7 @@ import { RING } from '../../composables/shards/ring'
 import ShardRing from '../../composables/shards/ShardRing.vue'
 import StoppedGroups from '../../composables/shards/StoppedGroups.vue'
 import { Button, EmptyState, LoadingState, Notice, Panel, StaleBadge, TextInput } from '../../ui'
+import FeltByClients from './FeltByClients.vue'
 import GroupsTable from './GroupsTable.vue'
 import { withPlan } from './model'
 import MoveCard from './MoveCard.vue'
@@ -40,9 +41,15 @@ function propose(asked: ShardChange): void {
   [change.value, movingTo.value, wasStarted.value] = [asked, null, false]
   void planning.run(asked)
 }
+const side = useTemplateRef<HTMLElement>('side')
+/** The plan has the focus. Without a new place for it, the keyboard would start again at the top of the window. */
+function closePlan(): void {
+  change.value = null
+  side.value?.focus({ preventScroll: true })
+}
 async function start(): Promise<void> {
   wasStarted.value = true
-  if (change.value !== null && (await starting.run(change.value))?.ok) change.value = null
+  if (change.value !== null && (await starting.run(change.value))?.ok) closePlan()
 }
 // A plan holds for the table that it was made from, and for the present only.
 watch(() => shards.value?.table.version, () => change.value !== null && !wasStarted.value && propose(change.value))
@@ -73,7 +80,7 @@ useCommands(() => (cannotPlan.value ? [] : (['add', 'balance'] as const).map((ki
       </template>
       <ShardRing v-model:lit="lit" :class="{ stale: isStale }" :groups="drawn.groups" :moves="drawn.moves" :sought="sought" />
     </Panel>
-    <div class="side">
+    <div ref="side" class="side" tabindex="-1">
       <StoppedGroups :shards="shards" :sandbox="sandbox" />
       <Panel flush :class="{ long: shards.groups.length > RING.lanesMax }" :heading="t('groups.tabs.data')" :note="t('shards.table.note')">
         <template #tools>
@@ -85,12 +92,14 @@ useCommands(() => (cannotPlan.value ? [] : (['add', 'balance'] as const).map((ki
       </Panel>
       <PlanCard
         v-if="change" :name="name" :change="change" :plan="plan" :moves="plan ? withPlan(shards, plan).moves : []" :busy="starting.busy.value"
-        :failure="(wasStarted ? starting.failure.value : null) ?? planning.failure.value ?? plan?.refused ?? null" @start="start" @discard="change = null"
+        :failure="(wasStarted ? starting.failure.value : null) ?? planning.failure.value ?? plan?.refused ?? null" @start="start" @discard="closePlan"
       />
       <MoveCard
         v-else-if="shards.moves.length > 0 || operation?.kind === 'shards'" :name="name" :shards="shards" :progress="operation?.kind === 'shards' ? operation.shards ?? null : null"
         :disabled="cannotAct" :is-cancelling="sandbox.busy.value.has('cancel') || operation?.phase === 'cancelling'" @cancel="sandbox.cancel('shards')" @plan="propose"
-      />
+      >
+        <FeltByClients v-if="time.isLive && sandbox.state.value?.operation?.kind === 'shards'" :cluster-id="clusterId" :operation="sandbox.state.value.operation" />
+      </MoveCard>
       <Notice v-if="shards.table.commit === 'three-phase'" severity="warning">{{ t('shards.create.warning') }}</Notice>
     </div>
     <MoveDialog
@@ -103,7 +112,7 @@ useCommands(() => (cannotPlan.value ? [] : (['add', 'balance'] as const).map((ki
 <style scoped>
 .page { display: grid; grid-template-columns: minmax(0, 41fr) minmax(0, 59fr); gap: var(--space-3); align-items: start; padding: var(--space-3) var(--space-4) var(--space-4); }
 .drawing { position: sticky; top: var(--space-3); --ring-size: max(340px, 100vh - 290px); }
-.side { display: grid; grid-template-columns: minmax(0, 1fr); gap: var(--space-3); }
+.side { display: grid; grid-template-columns: minmax(0, 1fr); gap: var(--space-3); outline: none; }
 /* A long table would push the plan out of sight. */
 .long { order: 1; }
 .sought { width: 160px; }

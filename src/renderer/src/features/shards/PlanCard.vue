@@ -26,12 +26,13 @@ onMounted(() => panel.value?.$el.focus())
       <Button size="s" variant="primary" :disabled="plan === null || plan.refused !== null" :busy="busy" @press="$emit('start')">{{ t('shards.plan.start') }}</Button>
     </template>
     <div class="parts">
-      <FailureNotice v-if="failure" :words="tellFailure(failure)" />
+      <p v-if="change.kind === 'balance' && failure?.code === 'nothing-to-do'">{{ t('shards.plan.even') }}</p>
+      <FailureNotice v-else-if="failure" :words="tellFailure(failure)" />
       <Spinner v-else-if="plan === null" />
       <template v-if="plan && plan.refused === null">
         <p>
           <b class="lead">{{ t('shards.plan.slots', { n: format.number(plan.slots) }, plan.slots) }}</b>
-          {{ plan.bytes === null || plan.likelyMs === null ? t('shards.plan.unknown') : t('shards.plan.cost', { bytes: format.bytes(plan.bytes), time: format.span(plan.likelyMs) }) }}
+          {{ plan.bytes === null || plan.likelyMs === null ? t('shards.plan.unknown') : t('shards.plan.cost', { bytes: format.bytes(plan.bytes), time: format.duration(Math.max(1_000, plan.likelyMs)) }) }}
         </p>
         <MoveBar v-if="moves.length > 0" :moves="moves" />
         <ul v-if="plan.added.length + plan.removed.length + plan.replicas.length + plan.leaders.length > 0" class="more">

@@ -3,7 +3,7 @@ import type { ShardsPlan } from '../../../../contract/shards'
 import { present } from '../../../../core/base'
 import { derive } from '../../../../core/observe'
 import { SHOP, shop } from '../../../../core/observe/shards/shards.fixture'
-import { legsOf, loadOf, withPlan } from './model'
+import { feltBy, legsOf, loadOf, withPlan } from './model'
 
 const moment = shop()
 const plan: ShardsPlan = {
@@ -15,6 +15,14 @@ const planned = withPlan(present(derive(moment, moment.atMs).shards, 'the shop i
 test('a plan shows the new group, the new bound, and what each group gives and gets', () => {
   expect(planned.bound).toBe(226)
   expect(planned.groups.map((group) => Object.values(loadOf(group, planned.moves)))).toEqual([[220, 20, 0], [242, 40, 0], [250, 0, 0], [252, 0, 0], [0, 0, 60]])
+})
+
+test('clients felt of a change what the load measured in the seconds that overlap it', () => {
+  const samples = [900, 12, 41, null, 700].map((maxMs, at) => ({ atMs: (at + 1) * 1_000, intervalMs: 1_000, maxMs, writesFailed: maxMs === null ? 2 : 0 }))
+  expect(feltBy(samples, { startedAtMs: 1_500, endedAtMs: 2_100 })).toMatchObject({ measuredMs: 2_000, slowestMs: 41, failed: 0 })
+  expect(feltBy(samples, { startedAtMs: 1_500 })).toMatchObject({ slowestMs: 700, failed: 2 })
+  expect(feltBy(samples, { startedAtMs: 3_100, endedAtMs: 3_200 })).toMatchObject({ slowestMs: null })
+  expect(feltBy(samples, { startedAtMs: 6_000 })).toBeNull()
 })
 
 test('all moves between two groups are one part of the bar', () => {

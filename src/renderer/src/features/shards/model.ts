@@ -1,4 +1,6 @@
 /** What the page Shards makes of the derivation and of a plan. Pure. */
+import type { LoadSample } from '../../../../contract/load'
+import type { Operation } from '../../../../contract/operations'
 import type { ShardChange, ShardsPlan } from '../../../../contract/shards'
 import { unknown } from '../../../../core/observation'
 import { isMoveOver, type ShardGroup, type ShardMove, type ShardsDerivation } from '../../../../core/observe'
@@ -51,6 +53,13 @@ export function legsOf(moves: readonly ShardMove[]): Leg[] {
     const slots = slotsOfMoves(own)
     return { from, to, slots, share: own.reduce((sum, move) => sum + shareOf(move) * move.slotCount, 0) / slots, state: stateOf(own) }
   })
+}
+
+/** What the load's clients felt of a change. Null if no load ran meanwhile; `slowestMs` is null if no request was answered. */
+export function feltBy(all: readonly Pick<LoadSample, 'atMs' | 'intervalMs' | 'maxMs' | 'writesFailed'>[], { startedAtMs, endedAtMs = Infinity }: Pick<Operation, 'startedAtMs' | 'endedAtMs'>) {
+  const samples = all.filter(({ atMs, intervalMs }) => atMs > startedAtMs && atMs - intervalMs < endedAtMs)
+  const times = samples.flatMap(({ maxMs }) => maxMs ?? [])
+  return samples.length === 0 ? null : { measuredMs: samples.reduce((sum, { intervalMs }) => sum + intervalMs, 0), slowestMs: times.length === 0 ? null : Math.max(...times), failed: samples.reduce((sum, { writesFailed }) => sum + writesFailed, 0) }
 }
 
 /** The words that follow `quorate cluster shards NAME`. */

@@ -40,7 +40,7 @@ async function run(): Promise<void> {
     if (!result.ok) failure.value = result.error
     else {
       const { outcome, id, key, groups, read } = result.value
-      ended.value = { key: `transaction.${outcome}`, isWell: outcome === 'done', words: { id, key, groups: groups.join(', '), count: groups.length }, read }
+      ended.value = { key: `transaction.${outcome}`, isWell: outcome === 'done', words: { id, key, groups: groups.toSorted((one, other) => one - other).join(', '), count: groups.length }, read }
     }
   }
   busy.value = false

@@ -41,7 +41,7 @@ const all = computed(() => size.value + witnesses.value)
 // Each group of a sharded cluster has three members, however many nodes there are.
 const tolerated = computed(() => toleratedBy({ protocol: protocol.value, nodes: sharding.value ? SHARD_NODES_MIN : size.value, witnesses: witnesses.value, options: runWith.value }))
 const isConsensus = computed(() => chosen.value.leaderless !== true && chosen.value.configurationGroup !== true)
-const sizeLabel = computed(() => t(isConsensus.value ? 'welcome.local.nodes' : 'welcome.local.members'))
+const sizeLabel = computed(() => t(sharding.value ? 'shards.create.nodes' : isConsensus.value ? 'welcome.local.nodes' : 'welcome.local.members'))
 const tolerance = computed(() => (sharding.value ? t('shards.create.tolerance') : isConsensus.value ? t(`welcome.local.${chosen.value.mayLie ? 'lies' : 'tolerance'}.${size.value}`)
   : t(`welcome.local.${chosen.value.leaderless ? 'mayFail' : 'mayFailInTurn'}`, { n: tolerated.value }, tolerated.value)))
 const place = ref<'here' | 'there'>(router.currentRoute.value.query['on'] === 'hosts' ? 'there' : 'here')
@@ -90,7 +90,7 @@ async function start(): Promise<void> {
   busy.value = true
   failure.value = null
   const from = router.currentRoute.value.path
-  const options = changedOptions(protocol.value, {}, runWith.value)
+  const options = changedOptions(protocol.value, {}, { ...runWith.value, ...(sharding.value && { prefer: [] }) })
   // Not tied to this page: it is gone as soon as the first cluster exists, which may be before the answer comes.
   const result = await client.call('sandbox.create', { name: name.value.trim(), nodes: size.value, protocol: protocol.value, options, ...(witnesses.value > 0 && { witnesses: witnesses.value }), ...sharding.value, ...whereTo.value }, { timeoutMs: CREATE_TIMEOUT_MS })
   busy.value = false
@@ -145,7 +145,7 @@ const startText = computed(() => {
           <Segmented v-model="witnesses" :label="t('welcome.local.witnesses')" :options="witnessCounts.map((value) => ({ value, text: String(value) }))" />
         </Field>
         <ShardFields v-if="mayShard" v-model="shards" v-model:commit="commit" :is-on-hosts="isThere" />
-        <ProtocolOptions v-model="runWith" :protocol="protocol" :nodes="size" />
+        <ProtocolOptions v-model="runWith" :protocol="protocol" :nodes="size" :is-sharded="sharding !== null" />
         <FailureNotice v-if="failure" ref="notice" severity="critical" :words="failure && tellFailure(failure)" :title="failedTitle" />
         <div class="foot">
           <Button variant="primary" size="l" type="submit" :busy="busy">{{ startText }}</Button>

@@ -6,7 +6,7 @@ import type { ProtocolName } from '../../../../core/machine'
 import { PROTOCOLS, type ProtocolOptions } from '../../../../core/protocols'
 import OptionFields from '../../composables/sandbox/OptionFields.vue'
 
-const props = defineProps<{ protocol: ProtocolName; nodes: number }>()
+const props = defineProps<{ protocol: ProtocolName; nodes: number; isSharded: boolean }>()
 const chosen = defineModel<ProtocolOptions>({ required: true })
 /** As the console will name them. */
 const members = computed(() => Array.from({ length: props.nodes }, (_, i) => `n${i + 1}`))
@@ -16,7 +16,7 @@ const { t } = useI18n({ useScope: 'global' })
 <template>
   <details class="options" :open="PROTOCOLS[protocol].leaderless">
     <summary>{{ t('options.title') }}</summary>
-    <OptionFields v-model="chosen" class="parts" :protocol="protocol" :members="members" />
+    <OptionFields v-model="chosen" class="parts" :protocol="protocol" :is-sharded="isSharded" :members="members" />
   </details>
 </template>
 

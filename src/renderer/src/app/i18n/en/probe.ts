@@ -19,6 +19,7 @@ export default {
       'read-your-writes': 'read your writes',
       eventual: 'eventual',
     },
+    ofTransactions: 'transactions: {model}',
     models: {
       'list-append': 'list-append',
       bank: 'bank',

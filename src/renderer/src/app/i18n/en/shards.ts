@@ -1,12 +1,12 @@
-import { THREE_PHASE_WARNING } from '../../../../../contract/shards'
+import { EVEN_ALREADY, THREE_PHASE_WARNING } from '../../../../../contract/shards'
 
 export default {
   shards: {
     group: 'Group {group}', slots: '{n} slot | {n} slots', shape: '{n} group on {nodes} nodes | {n} groups on {nodes} nodes',
     none: 'No table of slots is known at this moment', noneHint: 'Only a cluster that was created with shards has one, and one of its members has to answer.',
-    roles: 'Roles and terms are those of the configuration group. The page Shards shows the other groups.',
+    elected: 'Config leader', roles: 'Roles and terms are those of the configuration group. The page Shards shows the other groups.',
     create: {
-      shards: 'Shards', counts: 'None | 1 group | {n} groups', noneHint: 'One group holds all keys. It cannot get more groups later.', hint: 'Groups of three members share the keys. You can add groups later.',
+      nodes: 'Nodes', shards: 'Shards', counts: 'None | 1 group | {n} groups', noneHint: 'One group holds all keys. It cannot get more groups later.', hint: 'Groups of three members share the keys. You can add groups later.',
       tolerance: 'Each group tolerates the loss of 1', commit: 'Commit', commits: { 'two-phase': 'Two-phase', 'three-phase': 'Three-phase' }, warning: THREE_PHASE_WARNING as string,
     },
     ring: {
@@ -19,7 +19,7 @@ export default {
       text: '{names} does not answer. With a majority, all that waits goes on by itself. | {names} do not answer. With a majority, all that waits goes on by itself.',
     },
     table: {
-      note: 'the bound is the mean and a tenth', add: 'Add a group…', balance: 'Balance…', move: 'Move…', moveHere: 'Move slots here…', remove: 'Remove…', consensus: 'Show its consensus', actions: 'Actions for group {group}',
+      note: 'the bound is 10 % above the mean', add: 'Add a group…', balance: 'Balance…', move: 'Move…', moveHere: 'Move slots here…', remove: 'Remove…', consensus: 'Show its consensus', actions: 'Actions for group {group}',
       group: 'Group', slots: 'Slots', bound: 'at most {n}', keys: 'Keys', size: 'Size', writes: 'Writes /s', short: '{n} short', configuration: 'Config', keeps: 'keeps the table and the locks',
       coming: 'is to be a member', learner: 'follows without a vote',
       states: { going: '{name} leads', lost: '{answering} of {voters} answers | {answering} of {voters} answer', leaderless: 'no leader', starting: 'starts', stopped: 'stopped', unknown: 'not known', empty: 'new', ending: 'ends' },
@@ -30,6 +30,7 @@ export default {
     },
     move: { title: 'Move slots', hint: 'Slots go from 0 to 1023. Write them as 0-41,300.', wrong: 'These are not slots.', to: 'To', show: 'Show the plan' },
     plan: {
+      even: EVEN_ALREADY as string,
       titles: { add: 'Plan: add a group', remove: 'Plan: remove group {group}', move: 'Plan: move slots to group {to}', balance: 'Plan: balance', continue: 'Plan: continue', undo: 'Plan: undo' },
       note: 'nothing has changed yet', start: 'Start', discard: 'Discard', slots: 'No slot moves | {n} slot moves | {n} slots move', cost: 'About {bytes} to copy, in about {time}. Clients write on.', unknown: 'Their size is not known.',
       added: 'Group {group} starts on {names}.', removed: 'Group {group} ends once it has no slots.', replicas: 'Group {group} changes its members from {from} to {to}.', leader: '{name} will lead group {group}.',
@@ -39,6 +40,8 @@ export default {
       note: 'clients write on', last: 'the last change', running: 'Under way', left: '{time} left', done: 'Done', stopped: 'Stopped', waits: 'Waits for {what}', moved: '{moved} of {all} slots have moved.',
       leg: '{n} from {from} to {to}', states: { done: 'moved', moving: '{share}', waiting: 'to come', stuck: 'waits', 'taken-back': 'taken back' },
       ending: 'Group {group} ends once it has a leader, and its transactions and sagas have ended.',
+      felt: 'In {span} of load, the slowest request took {time}. No write failed. | In {span} of load, the slowest request took {time}. {failed} write failed or got no answer. | In {span} of load, the slowest request took {time}. {failed} writes failed or got no answer.',
+      feltNothing: 'In {span} of load, no request was answered.',
       groupsLeft: 'Members or leaders have yet to change in: {groups}.', cancelHint: 'Cancel ends it here: slots that have moved stay, and Undo brings them back.', undo: 'Undo…', continue: 'Continue…',
     },
   },

@@ -22,6 +22,7 @@ export default {
       'read-your-writes': '读己之写',
       eventual: '最终一致',
     },
+    ofTransactions: '事务：{model}',
     models: {
       'list-append': '列表追加',
       bank: '银行转账',

@@ -5,9 +5,9 @@ export default {
   shards: {
     group: '组 {group}', slots: '{n} 个槽位', shape: '{nodes} 个节点上的 {n} 个组',
     none: '此刻没有已知的槽位表', noneHint: '只有创建时启用了分片的集群才有槽位表，并且至少要有一个成员应答。',
-    roles: '角色和任期均指配置组。其他各组见“分片”页面。',
+    elected: '配置组领导者', roles: '角色和任期均指配置组。其他各组见“分片”页面。',
     create: {
-      shards: '分片', counts: '不分片 | 1 个组 | {n} 个组', noneHint: '所有键由一个组保存，以后不能再添加组。', hint: '键分布在各个三成员的组中，以后可以添加组。',
+      nodes: '节点', shards: '分片', counts: '不分片 | 1 个组 | {n} 个组', noneHint: '所有键由一个组保存，以后不能再添加组。', hint: '键分布在各个三成员的组中，以后可以添加组。',
       tolerance: '每个组可容忍失去 1 个成员', commit: '提交方式', commits: { 'two-phase': '两阶段', 'three-phase': '三阶段' }, warning: '三阶段提交仅供学习。网络分区期间，一个组可能提交另一个组已中止的事务。',
     },
     ring: {
@@ -28,6 +28,7 @@ export default {
     },
     move: { title: '迁移槽位', hint: '槽位从 0 到 1023，写法如 0-41,300。', wrong: '这不是有效的槽位。', to: '迁往', show: '查看计划' },
     plan: {
+      even: '无需均衡：没有组的槽位超过上限，副本和领导者也已分布均匀。',
       titles: { add: '计划：添加组', remove: '计划：移除组 {group}', move: '计划：将槽位迁往组 {to}', balance: '计划：均衡', continue: '计划：继续', undo: '计划：撤销' },
       note: '尚未做任何更改', start: '开始', discard: '放弃', slots: '迁移 {n} 个槽位', cost: '需复制约 {bytes}，耗时约 {time}。客户端可继续写入。', unknown: '其大小未知。',
       added: '组 {group} 将在 {names} 上启动。', removed: '组 {group} 的槽位迁空后即结束。', replicas: '组 {group} 的成员将由 {from} 变为 {to}。', leader: '{name} 将领导组 {group}。',
@@ -37,6 +38,7 @@ export default {
       note: '客户端可继续写入', last: '最近一次变更', running: '进行中', left: '还需 {time}', done: '已完成', stopped: '已停止', waits: '正在等待{what}', moved: '{all} 个槽位中已迁移 {moved} 个。',
       leg: '{n} 个：{from} → {to}', states: { done: '已迁移', moving: '{share}', waiting: '待迁移', stuck: '等待中', 'taken-back': '已撤回' },
       ending: '组 {group} 将在有领导者、且其事务和 Saga 都结束后终止。',
+      felt: '在 {span}的负载中，最慢的请求耗时 {time}；{failed} 次写入失败或未获应答。', feltNothing: '在 {span}的负载中，没有请求得到应答。',
       groupsLeft: '以下组的成员或领导者尚待变更：{groups}。', cancelHint: '取消会就此停止：已迁移的槽位保持不动，“撤销”可将其迁回。', undo: '撤销…', continue: '继续…',
     },
   },

@@ -18,7 +18,7 @@ const faultsText = (joined: string): string => (joined === PROBE_FAULTS.join() ?
 /** Single keys at each level, then the models of transactions. */
 const promises = computed(() => [
   ...LEVELS.map((value) => ({ value, text: t(`probe.levels.${value}`), disabled: !props.probe.offered.includes(value) })),
-  ...PROBE_MODELS.filter((value) => value !== 'kv').map((value) => ({ value, text: t(`probe.models.${value}`), disabled: !props.probe.hasTransactions })),
+  ...PROBE_MODELS.filter((value) => value !== 'kv').map((value) => ({ value, text: t('probe.ofTransactions', { model: t(`probe.models.${value}`) }), disabled: !props.probe.hasTransactions })),
 ])
 const promise = computed(() => (props.probe.settings.model === 'kv' ? props.probe.settings.consistency : props.probe.settings.model))
 const choose = (chosen: string): void => props.probe.choose({ consistency: LEVELS.find((each) => each === chosen) ?? 'strong', model: PROBE_MODELS.find((each) => each === chosen) ?? 'kv' })
