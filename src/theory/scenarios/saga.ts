@@ -65,7 +65,7 @@ export default {
   },
   holds: { says: { en: 'The last step fails, the others are undone in reverse order, and the end is as if nothing had happened.', zh: '最后一步失败，其余步骤按相反顺序补偿，最终就像什么也没发生过。' } },
   breaks: {
-    without: 'unwatched', settings: { unwatched: false }, runsMax: 10,
+    without: 'unwatched', settings: { unwatched: false }, runsMax: 2,
     says: { en: 'A reader in between sees an order that in the end never was.', zh: '中途的读者看到了一份最终并不存在的订单。' },
   },
 } satisfies Scenario

@@ -57,7 +57,7 @@ export default {
   },
   holds: { says: { en: 'With crashes only, all groups agree, and none waits for the coordinator.', zh: '只有崩溃故障时，各组结果一致，而且谁也不必等协调者。' } },
   breaks: {
-    without: 'connected', settings: { connected: false }, runsMax: 10,
+    without: 'connected', settings: { connected: false }, runsMax: 2,
     says: { en: 'The network is cut at the worst moment: one group commits, and the other aborts.', zh: '网络在最糟的时刻分区：一个组提交，另一个组中止。' },
   },
 } satisfies Scenario

@@ -56,7 +56,7 @@ export default {
   },
   holds: { says: { en: 'Each transfer takes effect in both groups or in neither. While the coordinator is down, keys stay locked.', zh: '每笔转账要么在两个组都生效，要么都不生效。协调者停机期间，键一直被锁着。' } },
   breaks: {
-    without: 'honestDisks', settings: { honestDisks: false }, runsMax: 10,
+    without: 'honestDisks', settings: { honestDisks: false }, runsMax: 2,
     says: { en: 'The disks of the coordinator lie, and it forgets its decision: Dan gets money that Ann never paid.', zh: '协调者的磁盘说谎，它忘了自己的决定：Dan 收到了钱，Ann 却没有付。' },
   },
 } satisfies Scenario

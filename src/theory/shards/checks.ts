@@ -58,8 +58,9 @@ function allOrNone(film: ShardFilm, wanted: number): Judged {
   const total = sum(last.map(({ values }) => Number(values[0])))
   if (mixed > 0 || total !== wanted) {
     const { en, zh } = joined(last.map(({ answer }) => answer), COMMA)
+    const sinceMs = film.requests.findLast(({ is }) => is === undefined)?.askedAtMs ?? 0
     return broken(`a transfer is half done: ${en}, which makes ${total} and should make ${wanted}`, `一笔转账只做了一半：${zh}，合计 ${total}，本应是 ${wanted}`,
-      lastSteps(film.steps.filter(({ is, atMs }) => is !== 'other' && atMs >= (film.requests.findLast((request) => request.is === undefined)?.askedAtMs ?? 0))))
+      lastSteps([...film.steps.filter(({ is, atMs }) => is !== 'other' && atMs >= sinceMs), step(Math.max(...last.map(({ answeredAtMs }) => answeredAtMs)), `Clients read ${en}.`, `客户端读到 ${zh}。`)]))
   }
   const { en, zh } = seconds(Math.max(0, ...film.locks.map((lock) => heldMs(lock, film))))
   return kept(`all groups agree on each transfer (${committed} committed, ${aborted} aborted), the accounts add up to ${total}, and the longest lock lasted ${en}`,

@@ -38,5 +38,6 @@ void measure()
   <Bars :bars="bars" :most="Math.max(1, ...bars.map(({ value }) => value))" />
   <small v-for="each of handshakes" :key="each.group">{{ wordsOf(each) }}</small>
   <small v-if="failure !== null">{{ say('broke', { message: failure }) }}</small>
+  <small v-else-if="handshakes.length === 0">{{ say('working') }}</small>
   <div><Button size="s" @press="measure">{{ say(WORDS.again) }}</Button></div>
 </template>

@@ -12,8 +12,8 @@ import type { PictureProps } from './props'
 const props = defineProps<PictureProps>()
 const { say } = useWords()
 const WORDS = {
-  keys: { en: 'Keys: the first of {n} photons', zh: '量子密钥分发：{n} 个光子中的前几个' },
-  kept: { en: 'Same basis', zh: '基相同' },
+  keys: { en: 'Keys: the first few of {n} photons', zh: '量子密钥分发：{n} 个光子中的前几个' },
+  kept: { en: 'Kept bits', zh: '保留的比特' },
   errors: { en: 'Errors (limit 11 %)', zh: '误码率（上限 11%）' },
   consensus: { en: 'Consensus: who leads in {n} elections', zh: '量子共识：{n} 次选举中谁当选' },
   none: { en: 'nobody', zh: '无人' },

@@ -10,6 +10,7 @@ import { useShardFilm } from './shard-film'
 const props = defineProps<PictureProps>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { say } = useWords()
+const SEEN = { en: 'What others see', zh: '其他人能看到什么' }
 const { whole, frames, latest } = useShardFilm(props)
 const names = computed(() => (props.scenario.runs.kind === 'shards' ? props.scenario.runs.names ?? [] : []).map((name) => say(name)))
 const saga = computed(() => {
@@ -20,7 +21,7 @@ const saga = computed(() => {
 
 <template>
   <div class="saga-picture">
-    <SagaDrawing class="drawing" :saga="saga" :names="names" />
+    <div class="drawing"><h3 class="faint">{{ say(SEEN) }}</h3><SagaDrawing :saga="saga" :names="names" /></div>
     <Answers :film="whole" :now-ms="nowMs" @seek="emit('seek', $event)" />
     <p class="faint">{{ latest ? say(latest.text) : '' }}</p>
   </div>
@@ -29,5 +30,6 @@ const saga = computed(() => {
 <style scoped>
 .saga-picture { display: flex; flex: 1; flex-wrap: wrap; align-content: center; gap: var(--space-3) var(--space-6); padding: var(--space-3); }
 .drawing { flex: 1.2 1 380px; }
+h3 { padding-right: var(--space-3); font-size: var(--text-s); font-weight: var(--weight-normal); text-align: right; }
 p { flex: 0 0 100%; min-height: 1.5em; text-align: center; }
 </style>

@@ -1,0 +1,8 @@
+import { expect, screenshotPath, test } from './support'
+
+test('the scenario quantum shows real handshakes of the console', async ({ quorate: { page } }) => {
+  await page.evaluate(() => { location.hash = '#/theory/quantum?half=breaks' })
+  await expect(page.getByText('Key shares of X25519: 32 and 32 bytes.')).toBeVisible({ timeout: 60_000 })
+  await expect(page.getByText('Key shares of X25519MLKEM768: 1,216 and 1,120 bytes.')).toBeVisible()
+  await page.screenshot({ path: screenshotPath('theory-handshakes') })
+})
