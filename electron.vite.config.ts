@@ -51,6 +51,26 @@ function bundleSingleFiles(): Plugin {
   }
 }
 
+/** Vite gives a worker a bundle of its own. As an entry of the page's bundle, it shares the simulator and the core with the page. */
+const workersShareChunks: Plugin = {
+  name: 'quorate:workers-share-chunks',
+  apply: 'build',
+  enforce: 'pre',
+  resolveId: {
+    filter: { id: /\?worker&url$/ },
+    async handler(id, importer) {
+      const worker = await this.resolve(id.replace(/\?.*/, ''), importer)
+      return worker && `\0shared:${worker.id}`
+    },
+  },
+  load: {
+    filter: { id: /shared:/ },
+    handler(id) {
+      return `export default import.meta.ROLLUP_FILE_URL_${this.emitFile({ type: 'chunk', id: id.slice('\0shared:'.length), name: 'worker' })}`
+    },
+  },
+}
+
 const main = {
   plugins: [bundleSingleFiles()],
   build: {
@@ -75,7 +95,7 @@ const preload = {
 
 const renderer = {
   root: source('renderer'),
-  plugins: [vue()],
+  plugins: [vue(), workersShareChunks],
   define: {
     __VUE_OPTIONS_API__: 'true',
     __VUE_PROD_DEVTOOLS__: 'false',

@@ -33,7 +33,7 @@ const bundle = (names, outDir) => build({
     ssr: true, outDir, emptyOutDir: false, target: 'node20.18', reportCompressedSize: false, license: names.length > 1 && { fileName: LICENCES },
     rolldownOptions: {
       input: Object.fromEntries(names.map((name) => [name, inRoot('out', 'main', `${name}.js`)])),
-      output: { format: 'es', entryFileNames: '[name].js', chunkFileNames: 'chunks/[name].js', comments: false, minify: { mangle: { keepNames: true }, compress: false } },
+      output: { format: 'es', entryFileNames: '[name].js', chunkFileNames: 'chunks/[name].js', comments: false, minify: { mangle: { keepNames: true }, compress: { keepNames: { function: true, class: true } } } },
     },
   },
 })
