@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { gzipSync } from 'node:zlib'
-import { build } from 'vite'
+import { build, minifySync } from 'vite'
 import { inRoot } from '../setup/places.mjs'
 import { manPage } from './man-page.mjs'
 
@@ -12,6 +12,7 @@ const SHARING_CHUNKS = ['console', 'cli', 'sim-worker']
 /** The first is on the way to the first paint; the others are copied to hosts. */
 const SINGLE_FILES = ['index', 'agent', 'keeper', 'entrance']
 const LICENCES = 'licences.md'
+const LIBRARY_SHARE_MIN = 0.75
 
 /**
  * Libraries try to load faster native parts, and would look for them outside of the package. mysql2 also brings Amazon's certificates and tables of
@@ -24,9 +25,18 @@ const withoutAddons = {
   load: { filter: { id: /absent:/ }, handler: () => 'module.exports = null; throw new Error("Not in this package.")' },
 }
 
-/** Bundles the libraries in, so that only code that can run is packed. Names of functions and classes stay, for stack traces. */
+/** In a chunk that is nearly all library, functions lose their names too. Classes keep theirs: libraries name their errors by them. */
+const shorterLibraries = {
+  name: 'quorate:shorter-libraries',
+  renderChunk(code, { fileName, modules }) {
+    const libraryCharacters = Object.entries(modules).reduce((sum, [id, { renderedLength }]) => sum + (id.includes('node_modules') ? renderedLength : 0), 0)
+    return libraryCharacters < LIBRARY_SHARE_MIN * code.length ? null : minifySync(fileName, code, { module: true, mangle: { keepNames: { class: true, function: false } }, compress: false }).code
+  },
+}
+
+/** Bundles the libraries in, so that only code that can run is packed. Our functions and classes keep their names, for stack traces. */
 const bundle = (names, outDir) => build({
-  root: inRoot(), configFile: false, logLevel: 'error', publicDir: false, plugins: [withoutAddons],
+  root: inRoot(), configFile: false, logLevel: 'error', publicDir: false, plugins: [withoutAddons, shorterLibraries],
   ssr: { noExternal: true, external: ['electron'] },
   define: { __dirname: 'import.meta.dirname' },
   build: {
