@@ -12,6 +12,9 @@ export const boundOf = (groupCount: number): number => Math.ceil((11 * SLOTS) / 
 
 export const groupOf = (table: ShardTable, id: number): ShardEntry | undefined => table.groups.find((group) => group.id === id)
 
+/** Returns the nodes that run the group: its members, and those that are to join it. */
+export const membersOf = ({ wanted, members }: ShardEntry): readonly string[] => [...new Set([...wanted, ...members])]
+
 export const isUnfinished = ({ state }: Move): boolean => state !== 'done' && state !== 'taken-back'
 
 export const isPlanRunning = (table: ShardTable): boolean => table.moves.some(isUnfinished) || table.groups.some((group) => group.isLeaving)

@@ -7,7 +7,7 @@
 import { ok, present, type Failure, type Result } from '../../core/base'
 import { lineageOf, type ControlOutcome } from '../../core/machine'
 import type { GroupObservation, MemberClaim, MoveProgress, ShardEntry, ShardTable } from '../../core/observation'
-import { carryOutPlan, CONFIGURATION_GROUP, ConfigurationMachine, decodeChanged, groupOf, isForMembersOnly, isPlanRunning, ShardMachine, type Ask } from '../../core/shards'
+import { carryOutPlan, CONFIGURATION_GROUP, ConfigurationMachine, decodeChanged, groupOf, isForMembersOnly, isPlanRunning, membersOf, ShardMachine, type Ask } from '../../core/shards'
 import type { StateMachine } from '../../core/statemachine'
 import { Driver } from '../driver'
 import type { StorageFailureCode } from '../ports'
@@ -17,8 +17,6 @@ import { Leadership } from './leadership'
 import { MEMBER_LIMITS, type MemberLimits } from './limits'
 import { Space } from './space'
 import type { GroupLog, MemberOptions } from './types'
-
-const membersOf = ({ wanted, members }: ShardEntry): readonly string[] => [...new Set([...wanted, ...members])]
 
 export class ShardMember {
   readonly #options: MemberOptions

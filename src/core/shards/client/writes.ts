@@ -5,7 +5,7 @@
 import type { ShardTable } from '../../observation'
 import { decodeReply, encodeCommand, encodeQuery, type SingleOperation } from '../../statemachine'
 import { all, ask, type Answer, type Ask, type Procedure, type Reach } from '../procedure'
-import { groupOf } from '../table'
+import { groupOf, membersOf } from '../table'
 import { failed, NONSENSE, ROUTER_LIMITS, type Failed, type Routed, type Wish } from './types'
 
 /** Where one attempt goes, and how long it may take. */
@@ -31,7 +31,7 @@ export function askOf({ group, demand, member }: Attempt, kind: Ask['kind'], pay
 /** Refuses a request for one member that has no replica of the group. */
 export function notHeld(table: ShardTable, group: number, { member }: Wish): Failed | null {
   const entry = member === undefined ? undefined : groupOf(table, group)
-  if (member === undefined || entry === undefined || entry.members.includes(member) || entry.wanted.includes(member)) return null
+  if (member === undefined || entry === undefined || membersOf(entry).includes(member)) return null
   return failed('no-data', `${member} is no member of group ${group}. Its members are ${entry.members.join(', ')}.`)
 }
 
