@@ -6,7 +6,7 @@ import { SEED_MAX, sensible, settingsOf } from './settings'
 import { joined, type Text } from './text'
 import { isNeverAll, runTrial, searchTrial, type Trial } from './trial'
 
-/** With settings of the reader's own, a break is looked for in at most so many runs: the verdict has to come within 2 s. */
+/** How many runs may look for a break with the reader's own settings: the verdict has to come within 2 s. */
 const OWN_RUNS_MAX = 3
 
 export interface Question {

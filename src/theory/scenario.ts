@@ -105,7 +105,7 @@ export interface Breaks {
   /** What the verdict calls it, if the label of its slider is no statement. */
   readonly called?: Text
   readonly settings: Settings
-  /** If a run does not show the break, the following seeds are tried: at most so many runs in all. */
+  /** If a run does not show the break, the following seeds are tried: this limits the number of runs. */
   readonly runsMax: number
 }
 

@@ -1,4 +1,4 @@
-/** Both halves of every scenario that needs no real process. `THEORY_SEEDS=100` runs each with so many other seeds. */
+/** Both halves of every scenario that needs no real process. `THEORY_SEEDS=100` runs each with 100 other seeds. */
 import { describe, expect, it } from 'vitest'
 import { Simulation } from '../../src/sim'
 import { Inquiry, needsProcesses, plansOf, SCENARIOS, settingsOf } from '../../src/theory'

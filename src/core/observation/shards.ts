@@ -40,7 +40,7 @@ export interface TablePlan {
   /** 0 for the first table. It rises with every plan, and when a plan is continued. */
   readonly id: number
   readonly kind: 'create' | 'add' | 'remove' | 'move' | 'balance' | 'undo'
-  /** The groups that the plan starts and ends. Null if there is none. */
+  /** The group that the plan adds, and the one that it removes. Null if it adds or removes no group. */
   readonly added: number | null
   readonly removed: number | null
 }
@@ -79,7 +79,7 @@ export interface PreparedBrief {
   /** The first of its keys in this group, and how many there are. */
   readonly keys: readonly string[]
   readonly keyCount: number
-  /** Since this member learned of it, by its own steady clock. */
+  /** How long this member has known of the transaction, by its monotonic clock. */
   readonly forMs: number
 }
 

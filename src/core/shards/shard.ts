@@ -134,7 +134,7 @@ export class ShardMachine extends ReplicatedMachine<Shard> {
     return this.extension.ledger
   }
 
-  /** For checkers: the data as it is, whoever owns or locks it. They must not change it. */
+  /** For checkers: the raw data, ignoring ownership and locks. Checkers must not change it. */
   get objects(): Objects {
     return this.extension.objects
   }

@@ -4,7 +4,7 @@ import type { SlotRanges } from '../observation'
 
 export const SLOTS = 1024
 
-/** Returns the text between the first `{` and the next `}`, or the whole key if there is none. Keys with one tag share a slot. */
+/** Returns the text between the first `{` and the next `}`, or the whole key if that text is missing or empty. Keys with one tag share a slot. */
 function tagOf(key: string): string {
   const open = key.indexOf('{')
   const close = open < 0 ? -1 : key.indexOf('}', open + 1)

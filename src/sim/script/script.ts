@@ -16,7 +16,7 @@ import { ClientSession } from '../workload/session'
 const WAY_MS = 0.5
 /** After a refusal. */
 const RETRY_MS = 50
-/** After so many election timeouts without an answer a request is sent again. */
+/** How many election timeouts a request waits before it is sent again. */
 const RESEND_ELECTIONS = 2
 /** Client numbers from here on are of these clients. */
 const FIRST_CLIENT = 3_000

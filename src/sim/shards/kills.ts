@@ -23,7 +23,7 @@ const CASES: readonly ShardOverrides[] = SCENES.flatMap(([steps, scene]) => step
   return faults.map((fault) => ({ ...SMALL, ...scene, faults: [fault] }))
 }))
 
-/** So many seeds in a row try every case once. */
+/** How many consecutive seeds try every case once. */
 export const KILL_CASES = CASES.length
 
 export const killOf = (seed: number): ShardOverrides => CASES[seed % KILL_CASES] ?? {}

@@ -1,4 +1,4 @@
-/** Faults and changes that belong together: the moments that single faults meet too seldom. */
+/** Faults and changes that belong together: the moments that single faults rarely hit. */
 import type { Random } from '../../core/base'
 import { one } from '../streams'
 import { STARTED_MS } from './calm'

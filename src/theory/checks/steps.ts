@@ -3,7 +3,7 @@ import { faultInWords, type FaultEvent, type TraceEvent } from '../../sim'
 import type { Step } from '../finding'
 import { step } from './observed'
 
-/** Beside the faults, so many of the last events are told. */
+/** How many of the last events are shown beside the faults. */
 const EVENTS_MAX = 4
 const FAULTS_MAX = 5
 

@@ -6,7 +6,7 @@ import type { Finding, Reason, Step } from '../finding'
 import { joined, seconds } from '../text'
 import type { Lock, ShardCheck, ShardFilm } from './types'
 
-/** A reason has at most so many steps. */
+/** How many steps a reason has at most. */
 const STEPS_MAX = 5
 const COMMA = { en: ', ', zh: '，' }
 

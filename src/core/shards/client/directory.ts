@@ -16,7 +16,7 @@ export class Directory {
     this.#reach = reach
   }
 
-  /** Returns the table, after reading it if there is none or it is old. */
+  /** Returns the table, and reads it first if it is missing or stale. */
   * current(untilMs: number): Procedure<ShardTable | Failed> {
     if (this.table !== null && this.#reach.nowMs() - this.#askedMs > ROUTER_LIMITS.tableAgeMsMax) yield* this.refresh()
     while (this.table === null) {

@@ -47,7 +47,7 @@ export class Router {
     return this.#route(slotOf(operation.key), true, wish, (attempt) => this.#writes.inSession(operation, attempt))
   }
 
-  /** The same for a client that writes seldom: one log entry, and no session. */
+  /** Applies the operation exactly once without a session, as one log entry. It suits clients that rarely write. */
   once(operation: KeyOperation, wish: Wish): Procedure<Routed> {
     return this.#route(slotOf(operation.key), true, wish, (attempt) => this.#writes.once(operation, attempt))
   }

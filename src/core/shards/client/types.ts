@@ -8,7 +8,7 @@ export const ROUTER_LIMITS = {
   tableAgeMsMax: 1_000, refreshMs: 50,
   /** The pause before a request is sent again doubles from the first of these. A hand-over takes two commits, a lock may stay for long. */
   pauseMsMin: 2, movedPauseMsMax: 20, pauseMsMax: 200,
-  /** A hand-over that is not done after so many tries gets the long pauses. */
+  /** How many tries use the short pauses during a hand-over. */
   quickTriesMax: 20,
   /** A session that was idle for longer is left to expire. Members end sessions after twice this time. */
   sessionIdleMsMax: 15_000,

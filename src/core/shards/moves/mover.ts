@@ -14,7 +14,7 @@ export const MOVE_LIMITS = {
   pageDelayMs: 80,
   /** The source freezes after a round of changes that is at most this large. */
   fewBytes: 128 * 1024,
-  /** The move is taken back after so many rounds in a row of which none was the smallest so far. One that has grown far above `fewBytes` counts twice. */
+  /** How many rounds in a row may fail to shrink before the move is taken back. A round that grows far above `fewBytes` counts twice. */
   stalledRoundsMax: 6,
   /** How long the slots stay closed to new transactions at first. The time doubles with each attempt. */
   closedMsMin: 100,
@@ -32,7 +32,7 @@ export interface MoveHost {
   table(): ShardTable
   /** Null if no move is under way. */
   report(progress: MoveProgress | null): void
-  /** Gives false if a member of the group is known to lack the disk space for so many bytes more. */
+  /** Returns false if a member of the group is known to lack disk space for `bytes` more. */
   hasSpace(group: number, bytes: number): Procedure<boolean>
   readonly limits?: Partial<MoveLimits>
 }

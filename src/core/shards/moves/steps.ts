@@ -53,7 +53,7 @@ export type Step = Beginning
   | { readonly kind: 'thaw'; readonly id: number; readonly isRefused: boolean }
   /** What the table says of the group. A group of a lower version takes it, and ends any move. */
   | { readonly kind: 'settle'; readonly version: number; readonly slots: SlotRanges }
-  /** Removes some entries of slots that the group has no part in any more. */
+  /** Removes some entries of slots that the group no longer owns or moves. */
   | { readonly kind: 'forget' }
 
 /** The orders are the format: only ever append. */

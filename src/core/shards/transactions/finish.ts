@@ -35,7 +35,7 @@ class Finisher {
   readonly #times: CommitTimes
   readonly #coordinated = new Ages()
   readonly #held = new Ages()
-  /** By decided transaction: the groups that need not be told any more. */
+  /** By decided transaction: the groups that no longer need its outcome. */
   readonly #told = new Map<string, Set<number>>()
   /** The names of the tasks under way. Each group has tasks of its own, so a silent one delays no other. */
   readonly #tasks = new Set<string>()

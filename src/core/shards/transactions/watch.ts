@@ -1,4 +1,4 @@
-/** What one member has seen of a group's transactions and sagas, by its own steady clock. None of it is replicated. */
+/** What one member has seen of a group's transactions and sagas, by its monotonic clock. None of it is replicated. */
 import { TRANSACTIONS_TOLD, type SagaBrief, type SagaStepBrief, type ShardObservation } from '../../observation'
 import { summaryOf, toldKeys } from '../sagas/log'
 import { preparedKeysOf, type Ledger } from './ledger'

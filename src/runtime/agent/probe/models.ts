@@ -8,11 +8,11 @@ import type { Transaction } from '../../../core/statemachine'
 import type { Recording } from './record'
 
 const LIMITS = {
-  /** The clients move on to another key after so many appends, so that lists stay short. */
+  /** How many appends a key gets before the clients move on, so that lists stay short. */
   appendsPerKey: 32,
   keysAtOnceMin: 6,
   keysPerTransactionMax: 4,
-  /** The last reads take so many keys at a time. */
+  /** How many keys each of the last reads takes. */
   keysPerRead: 64,
   readShare: 0.3, amountMax: 20,
   columns: 116, sentenceCharactersMax: 4_000,

@@ -146,7 +146,7 @@ export class Prober {
     const { prefix, settings: { consistency, seconds } } = this.plan
     const keyEveryMs = Math.max(LIMITS.keyEveryMs, seconds * 1_000 / LIMITS.keysMax)
     const key = `${prefix}k${Math.floor(nowMs / keyEveryMs) + randomInt(LIMITS.keysAtOnce)}`
-    // Some clients seldom write: they go on reading while the others wait for a leader.
+    // Some clients rarely write: they go on reading while the others wait for a leader.
     const writes = isFirst || Math.random() < (client.number % 4 === 3 ? 0.05 : 0.45)
     const leader = consistency === 'strong' && client.number % 4 === 2 ? this.cluster.leader(key) : null
     if (leader === null) await (writes ? client.put(key) : client.get(key))

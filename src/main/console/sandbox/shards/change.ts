@@ -58,7 +58,7 @@ async function propose(cluster: Cluster, change: PlanChange): Promise<Result<nul
 /** Also what a later console goes on with: whether the change has begun, the table says. */
 export const watching = (cluster: Cluster, data: Watched): Work<null, never> => ({ kind: 'shards', data, begin: () => Promise.resolve(ok(null)), watch: watchPlan(cluster, data) })
 
-/** Shows a plan that runs as an operation, whoever began it. */
+/** Shows a plan that runs as an operation, also if another console began it. */
 export async function showRunningPlan(cluster: Cluster): Promise<void> {
   if (cluster.file.shards === undefined || cluster.phase !== 'running' || cluster.operations.refusal !== null) return
   const table = currentTable(cluster.moment().observations)
