@@ -110,7 +110,7 @@ export class Cluster {
   }
 
   node(id: string): SimulatedNode {
-    return present(this.#byId.get(id), `there is a node ${id}`)
+    return present(this.#byId.get(id), 'a node that is named is in the plan')
   }
 
   fail(broken: Broken, nodeId: string | null): void {

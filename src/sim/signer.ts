@@ -12,6 +12,7 @@ const WORD = 2 ** 32
 export class SimulatedKeys {
   readonly #seed: number
   readonly #keys = new Map<string, number>()
+  readonly #expected = new Uint8Array(SIGNATURE_BYTES)
 
   constructor(seed: number) {
     this.#seed = seed
@@ -20,13 +21,14 @@ export class SimulatedKeys {
   /** What node `nodeId` signs with, and verifies the others with. */
   signerOf(nodeId: string): Signer {
     return {
-      sign: (bytes) => mix(this.#key(nodeId), bytes, SIGNATURE_BYTES),
+      sign: (bytes) => mix(this.#key(nodeId), bytes, new Uint8Array(SIGNATURE_BYTES)),
       verify: (id, bytes, signature) => {
         if (signature.length !== SIGNATURE_BYTES) return false
-        const expected = mix(this.#key(id), bytes, SIGNATURE_BYTES)
-        return expected.every((byte, i) => byte === signature[i])
+        const expected = mix(this.#key(id), bytes, this.#expected)
+        for (let i = 0; i < SIGNATURE_BYTES; i++) if (expected[i] !== signature[i]) return false
+        return true
       },
-      digest: (bytes) => mix(0, bytes, DIGEST_BYTES),
+      digest: (bytes) => mix(0, bytes, new Uint8Array(DIGEST_BYTES)),
     }
   }
 
@@ -34,7 +36,7 @@ export class SimulatedKeys {
   secretRandom(nodeId: string, random: Random): Random {
     const next = (): number => {
       const word = random.integer(0, WORD)
-      return new DataView(mix(this.#key(nodeId), Uint8Array.of(word, word >>> 8, word >>> 16, word >>> 24), 4).buffer).getUint32(0) / WORD
+      return new DataView(mix(this.#key(nodeId), Uint8Array.of(word, word >>> 8, word >>> 16, word >>> 24), new Uint8Array(4)).buffer).getUint32(0) / WORD
     }
     return { next, integer: (low, high) => low + Math.floor(next() * (high - low)) }
   }
@@ -51,8 +53,8 @@ export class SimulatedKeys {
   }
 }
 
-/** Four lanes of multiply and rotate over the bytes, then as many words as are wanted. */
-function mix(key: number, bytes: Uint8Array, length: number): Uint8Array {
+/** Four lanes of multiply and rotate over the bytes, then as many words as fill `out`. */
+function mix(key: number, bytes: Uint8Array, out: Uint8Array): Uint8Array {
   let a = key ^ 0x243f6a88
   let b = Math.imul(key, 0x85ebca6b) ^ 0x85a308d3
   let c = (key + bytes.length) ^ 0x13198a2e
@@ -65,8 +67,7 @@ function mix(key: number, bytes: Uint8Array, length: number): Uint8Array {
     c = (c << 13) | (c >>> 19)
     d = (Math.imul(d, 0x297a2d39) + (a ^ c)) | 0
   }
-  const out = new Uint8Array(length)
-  for (let at = 0; at < length; at += 4) {
+  for (let at = 0; at < out.length; at += 4) {
     a = scramble(a ^ d ^ at)
     b = scramble(b ^ a)
     c = scramble(c ^ b)

@@ -15,27 +15,26 @@ import type {
 } from '../machine'
 import type { GroupObservation, MemberClaim } from '../observation'
 import type { Ballot } from './ballot'
-import { isTrusting, memberGone, sendHeartbeats, tickElection } from './ballot-election'
-import type { Configuration, ConfigurationHistory } from './configuration'
+import { memberGone, sendHeartbeats, tickElection } from './ballot-election'
 import { decodeSnapshotMeta, encodeSnapshotMeta } from './configuration-codec'
 import { describe, leaderIdOf } from './describe'
-import { fingerprintOf } from './fingerprint'
 import { runsOf } from './entry-codec'
 import { forwardProposals, forwardRead, tickForwards } from './forwarding'
 import { tickEndedHandover, tickHandover, transferLeadership } from './handover'
+import { PaxosInspector } from './inspect'
 import { advanceChosen, tickLearner } from './learner'
 import { receive } from './machine-inputs'
 import { decodeMessage } from './message-codec'
 import { ownPromiseDurable, stepDown, windowMoved } from './phase-one'
 import { canFillSlots, fillSlots, ownAcceptDurable, replicate, tickProposer } from './proposer'
-import { canServeReads, hasLease, serveReads, tickReads } from './read-service'
+import { canServeReads, serveReads, tickReads } from './read-service'
 import { changeMembers, checkMembership, tickMembers } from './reconfiguration'
 import { acceptedRecord, decodeForwarded, hardStateRecord } from './record-codec'
 import { entryBytes } from './slot-log'
 import { refusalOf } from './refusal'
 import { tickSnapshotTransfer } from './snapshot-transfer'
 import type { PaxosState } from './state'
-import type { Accepted, PaxosFact, PaxosOptions } from './types'
+import type { Accepted, PaxosFact } from './types'
 
 /** A proposal whose slot is not known to be decided is given up so many election timeouts after the reign. */
 const SETTLE_TIMEOUTS = 4
@@ -52,11 +51,13 @@ interface Write {
 
 export class PaxosMachine implements ProtocolMachine {
   readonly #state: PaxosState
+  readonly inspect: PaxosInspector
   /** What happened in the last turn that was drained; empty outside of checked builds. */
   facts: readonly PaxosFact[] = []
 
   constructor(state: PaxosState) {
     this.#state = state
+    this.inspect = new PaxosInspector(state)
   }
 
   tick(): void {
@@ -308,41 +309,10 @@ export class PaxosMachine implements ProtocolMachine {
     const { log } = this.#state
     const views: LogEntryView[] = []
     for (let slot = Math.max(from, log.first); slot < to && slot <= log.last; slot++) {
-      const accepted = log.get(slot)?.accepted ?? (slot <= log.chosen ? log.read(slot, slot, 0)[0] : undefined)
+      const accepted = this.inspect.accepted(slot)
       if (accepted) views.push(viewOf(accepted))
     }
     return views
-  }
-
-  /** For whoever checks the protocol. */
-  get inspect(): {
-    readonly promised: Ballot
-    readonly promisedDurable: Ballot
-    readonly options: PaxosOptions
-    readonly history: ConfigurationHistory
-    /** Of the newest durable snapshot of this node; 0 for none. */
-    readonly snapshotIndex: number
-    /** What the acceptor holds in `slot`, as far as it is in memory or in storage. */
-    readonly accepted: (slot: number) => Accepted | null
-    readonly isTrusting: boolean
-    /** The ballot of this member's reign; 0 for none. */
-    readonly reigns: Ballot
-    readonly isPreparedFor: (configuration: Configuration) => boolean
-    readonly holdsLease: boolean
-    /** The ballot that this acceptor last granted a lease in; 0 for none. */
-    readonly grants: Ballot
-    readonly fingerprint: (rename: (id: string) => string) => string
-  } {
-    const { promised, promisedDurable, options, history, log, config, reign } = this.#state
-    const accepted = (slot: number): Accepted | null =>
-      log.get(slot)?.accepted ?? (slot >= log.first && slot <= log.chosen ? log.read(slot, slot, 0)[0] ?? null : null)
-    const snapshotIndex = config.snapshots.latest()?.index ?? 0
-    return {
-      promised, promisedDurable, options, history, snapshotIndex, accepted, isTrusting: isTrusting(this.#state), reigns: reign?.ballot ?? 0,
-      isPreparedFor: (configuration) => reign?.isPreparedFor(configuration) ?? false, holdsLease: reign?.isLeading === true && hasLease(this.#state, reign),
-      grants: this.#state.lease.ballot,
-      fingerprint: (rename) => fingerprintOf(this.#state, rename),
-    }
   }
 }
 

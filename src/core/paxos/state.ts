@@ -157,7 +157,7 @@ export class PaxosState {
   /** Members that keep up get the very same message: it is encoded once. */
   frames(outgoing: readonly Outgoing[]): Frame[] {
     let last: Message | null = null
-    let bytes = new Uint8Array(0) as Uint8Array
+    let bytes: Uint8Array
     return outgoing.map(({ to, message }) => {
       if (message !== last) bytes = encodeMessage(message)
       last = message

@@ -9,7 +9,7 @@ import { isEntryPinned } from './pins'
 import { stableRecord } from './records'
 import { decodeSnapshotMeta, encodeSnapshotMeta } from './snapshot-meta'
 import type { PbftState } from './state'
-import type { Checkpoint, CheckpointCertificate } from './types'
+import type { Checkpoint, CheckpointCertificate, SignatureOf } from './types'
 
 /** The protocol's part of a snapshot: its digest is what this replica will sign. */
 export function snapshotMeta(state: PbftState, index: number, snapshot: Uint8Array): Uint8Array {
@@ -69,9 +69,10 @@ export function receiveCheckpoint(state: PbftState, sender: number, message: Che
 
 function count(state: PbftState, sender: number, checkpoint: Checkpoint): void {
   if (checkpoint.sequence <= state.stable.sequence) return
-  const kept = [...state.checkpoints.get(sender) ?? [], checkpoint].filter((each, i, all) =>
-    all.findIndex((other) => other.sequence === each.sequence) === i).sort((one, other) => one.sequence - other.sequence)
-  state.checkpoints.set(sender, kept.slice(-CHECKPOINTS_PER_SENDER_MAX))
+  const known = state.checkpoints.get(sender) ?? []
+  if (!known.some(({ sequence }) => sequence === checkpoint.sequence)) {
+    state.checkpoints.set(sender, [...known, checkpoint].sort((one, other) => one.sequence - other.sequence).slice(-CHECKPOINTS_PER_SENDER_MAX))
+  }
   const certificate = certificateOf(state, checkpoint.sequence, checkpoint.digest, state.group.quorum.size)
   if (certificate) advanceStable(state, certificate)
 }
@@ -79,11 +80,12 @@ function count(state: PbftState, sender: number, checkpoint: Checkpoint): void {
 /** The checkpoints of at least `size` replicas for this state; null where there are fewer. */
 export function certificateOf(state: PbftState, sequence: number, digest: Uint8Array, size: number): CheckpointCertificate | null {
   if (state.stable.sequence === sequence) return isSame(state.stable.digest, digest) ? state.stable : null
-  const signatures = [...state.checkpoints].flatMap(([replica, all]) => {
+  const signatures: SignatureOf[] = []
+  for (const [replica, all] of state.checkpoints) {
     const found = all.find((each) => each.sequence === sequence && isSame(each.digest, digest))
-    return found ? [{ replica, signature: found.signature }] : []
-  }).sort((one, other) => one.replica - other.replica)
-  return signatures.length >= size ? { sequence, digest, signatures } : null
+    if (found) signatures.push({ replica, signature: found.signature })
+  }
+  return signatures.length >= size ? { sequence, digest, signatures: signatures.sort((one, other) => one.replica - other.replica) } : null
 }
 
 export function isStable(state: PbftState, certificate: CheckpointCertificate): boolean {

@@ -29,7 +29,7 @@ function slotOf(slot: Slot): string {
   const { sequence, proposal, prepares, commits, isPrepared, isAnswered, prepared, committed } = slot
   return [
     sequence, proposal === null ? '-' : proposalOf(proposal), votesOf(prepares), votesOf(commits), isPrepared, isAnswered,
-    prepared === null ? '-' : certificateOf(prepared), committed === null ? '-' : committedOf(committed), [...slot.batchDigests].sort().join('+'),
+    prepared === null ? '-' : certificateOf(prepared), committed === null ? '-' : committedOf(committed), slot.batchDigests.sort().join('+'),
   ].join(' ')
 }
 

@@ -10,6 +10,8 @@ import type {
 const DOMAIN = utf8Encode('quorate pbft 1')
 /** What a digest is of: never may a batch be taken for a state. */
 const DIGEST_OF = { batch: 1, item: 2, checkpoint: 3 } as const
+/** Votes and most statuses are shorter than this. */
+const REUSED_BYTES_MAX = 128
 
 export class Group {
   /** In the order of ids: the primary of view v is the replica at v modulo their number. */
@@ -20,6 +22,8 @@ export class Group {
   readonly #signer: Signer
   readonly #context: Uint8Array
   readonly #positions: ReadonlyMap<string, number>
+  /** The context with room behind it, by the size of the room. */
+  readonly #buffers = new Map<number, Uint8Array>()
 
   constructor(groupId: string, nodeId: string, voters: readonly string[], signer: Signer) {
     this.quorum = new ByzantineQuorum(voters)
@@ -119,9 +123,14 @@ export class Group {
     return this.#signer.digest(writer.bytes)
   }
 
+  /** The result holds until the next call. */
   #inContext(signed: Uint8Array): Uint8Array {
-    const bytes = new Uint8Array(this.#context.length + signed.length)
-    bytes.set(this.#context)
+    let bytes = this.#buffers.get(signed.length)
+    if (bytes === undefined) {
+      bytes = new Uint8Array(this.#context.length + signed.length)
+      bytes.set(this.#context)
+      if (signed.length <= REUSED_BYTES_MAX) this.#buffers.set(signed.length, bytes)
+    }
     bytes.set(signed, this.#context.length)
     return bytes
   }

@@ -197,9 +197,9 @@ export function receiveCommit(state: PbftState, sender: number, message: Commit)
 /** Prepared: the pre-prepare and the prepares of a quorum less one of backups, this replica's own among them or not. */
 export function tryPrepare(state: PbftState, slot: Slot): void {
   const { proposal } = slot
-  if (proposal === null || slot.isPrepared || !slot.isAnswered) return
-  const prepares = slot.prepares.for(proposal.digest).filter(({ replica }) => replica !== state.primary)
   const needed = state.group.quorum.size - 1
+  if (proposal === null || slot.isPrepared || !slot.isAnswered || slot.prepares.all.length < needed) return
+  const prepares = slot.prepares.for(proposal.digest).filter(({ replica }) => replica !== state.primary)
   if (prepares.length < needed) return
   const { view, sequence, digest } = proposal
   const certificate: PreparedCertificate = { view, sequence, digest, proposal: proposal.signature, prepares: prepares.slice(0, needed) }
@@ -214,10 +214,11 @@ export function tryPrepare(state: PbftState, slot: Slot): void {
 
 /** Committed: a quorum of commits, whoever sent the pre-prepare. The batch must be here. */
 export function tryCommit(state: PbftState, slot: Slot): void {
-  if (slot.committed !== null || slot.sequence <= state.committed) return
+  const isQuorum = (votes: readonly unknown[]): boolean => votes.length >= state.group.quorum.size
+  if (slot.committed !== null || slot.sequence <= state.committed || !isQuorum(slot.commits.all)) return
   for (const { digest, view } of slot.commits.all) {
     const commits = slot.commits.for(digest)
-    if (commits.length < state.group.quorum.size) continue
+    if (!isQuorum(commits)) continue
     const batch = slot.batch(digest)
     if (batch === null) continue
     return acceptCommitted(state, { view, sequence: slot.sequence, digest, commits: commits.slice(0, state.group.quorum.size), batch })

@@ -11,6 +11,9 @@ export class RequestWindow {
   readonly #capacity: number
   /** In order of execution, the oldest first. */
   readonly #ids = new Set<string>()
+  /** The last encoding, and the ids added since. Each checkpoint encodes the window, and most of it has not changed. */
+  #encoded: Uint8Array = new Uint8Array(0)
+  #added: string[] = []
 
   constructor(capacity = REQUEST_WINDOW) {
     this.#capacity = capacity
@@ -21,7 +24,9 @@ export class RequestWindow {
   }
 
   add(id: string): void {
+    if (this.#ids.has(id)) return
     this.#ids.add(id)
+    this.#added.push(id)
     if (this.#ids.size <= this.#capacity) return
     for (const oldest of this.#ids) {
       this.#ids.delete(oldest)
@@ -44,14 +49,20 @@ export class RequestWindow {
   }
 
   encode(): Uint8Array {
-    return fromHex([...this.#ids].join(''))
+    const bytes = new Uint8Array(this.#ids.size * ID_BYTES)
+    const added = fromHex(this.#added.slice(-this.#capacity).join(''))
+    const keptBytes = bytes.length - added.length
+    bytes.set(this.#encoded.subarray(this.#encoded.length - keptBytes))
+    bytes.set(added, keptBytes)
+    this.#added = []
+    return (this.#encoded = bytes)
   }
 
   /** Null where the bytes are no window. */
   static decode(bytes: Uint8Array, capacity = REQUEST_WINDOW): RequestWindow | null {
     if (bytes.length % ID_BYTES !== 0 || bytes.length > capacity * ID_BYTES) return null
     const window = new RequestWindow(capacity)
-    for (let at = 0; at < bytes.length; at += ID_BYTES) window.#ids.add(toHex(bytes.subarray(at, at + ID_BYTES)))
+    for (let at = 0; at < bytes.length; at += ID_BYTES) window.add(toHex(bytes.subarray(at, at + ID_BYTES)))
     return window.#ids.size * ID_BYTES === bytes.length ? window : null
   }
 }

@@ -58,31 +58,27 @@ export class Slot {
   sinceTick = 0
   /** When anything of it was last sent again, by replica. */
   readonly sentAtTick = new Map<number, number>()
-  /** By digest; of any view since the last stable checkpoint, for a certificate of an old view may come back. */
-  readonly #batches = new Map<string, Uint8Array>()
+  /** Batches of any view since the last stable checkpoint, for a certificate of an old view may come back. The oldest is first. */
+  readonly #batches: { readonly digest: Uint8Array; readonly batch: Uint8Array }[] = []
 
   constructor(sequence: number) {
     this.sequence = sequence
   }
 
   batch(digest: Uint8Array): Uint8Array | null {
-    return this.#batches.get(toHex(digest)) ?? null
+    return this.#batches.find((each) => isSame(each.digest, digest))?.batch ?? null
   }
 
   /** Of the batches that are here, as hexadecimal digits. */
-  get batchDigests(): Iterable<string> {
-    return this.#batches.keys()
+  get batchDigests(): string[] {
+    return this.#batches.map(({ digest }) => toHex(digest))
   }
 
   addBatch(digest: Uint8Array, batch: Uint8Array): void {
-    this.#batches.set(toHex(digest), batch)
-    if (this.#batches.size <= BATCHES_PER_SEQUENCE_MAX) return
-    const kept = [this.prepared?.digest, this.proposal?.digest].map((each) => (each ? toHex(each) : ''))
-    for (const key of this.#batches.keys()) {
-      if (kept.includes(key)) continue
-      this.#batches.delete(key)
-      return
-    }
+    if (this.batch(digest) !== null || this.#batches.push({ digest, batch }) <= BATCHES_PER_SEQUENCE_MAX) return
+    const needed = [this.prepared, this.proposal]
+    const oldest = this.#batches.findIndex((each) => !needed.some((one) => one !== null && isSame(one.digest, each.digest)))
+    this.#batches.splice(oldest, 1)
   }
 
   beginView(): void {

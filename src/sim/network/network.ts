@@ -65,7 +65,7 @@ export class Network {
   }
 
   #link(from: string, to: string): Link {
-    return present(this.#links.get(from)?.get(to), `there is a link from ${from} to ${to}`)
+    return present(this.#links.get(from)?.get(to), 'a link joins two nodes of the plan')
   }
 
   has(from: string, to: string): boolean {

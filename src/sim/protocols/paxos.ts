@@ -20,11 +20,11 @@ function protocolOf({ options, timing }: SimulationPlan): Protocol<PaxosMachine>
 function isChangingMembers(machines: readonly ProtocolMachine[]): boolean {
   const chosen = Math.max(0, ...machines.map((machine) => machine.status().committedIndex))
   return machines.some((machine) => {
-    const { history, accepted } = (machine as PaxosMachine).inspect
-    if (history.newest.from > chosen + 1) return true
+    const { inspect } = machine as PaxosMachine
+    if (inspect.history.newest.from > chosen + 1) return true
     const { lastIndex } = machine.status()
     // What is not chosen is in memory.
-    for (let slot = chosen + 1; slot <= lastIndex; slot++) if (accepted(slot)?.kind === 'members') return true
+    for (let slot = chosen + 1; slot <= lastIndex; slot++) if (inspect.accepted(slot)?.kind === 'members') return true
     return false
   })
 }

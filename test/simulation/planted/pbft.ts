@@ -65,7 +65,7 @@ export const PLANTED_PBFT_BUGS = [
     id: 'pbft/commit-by-f-plus-one', protocol: 'pbft', what: 'f + 1 commits are taken for a quorum.',
     violates: 'Certificates; Agreement after a view change.',
     edits: [
-      { file: 'src/core/pbft/ordering.ts', text: 'commits.length < state.group.quorum.size', instead: 'commits.length < state.group.quorum.weakSize' },
+      { file: 'src/core/pbft/ordering.ts', text: 'votes.length >= state.group.quorum.size', instead: 'votes.length >= state.group.quorum.weakSize' },
       {
         file: 'src/core/pbft/group.ts', text: "this.#areSigned('commit', certificate, certificate.commits, this.quorum.size)",
         instead: "this.#areSigned('commit', certificate, certificate.commits, this.quorum.weakSize)",

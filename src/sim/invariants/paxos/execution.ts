@@ -1,4 +1,5 @@
 /** What a member executes, forgets, and holds for its configuration. */
+import type { MachineStatus } from '../../../core/machine'
 import type { Accepted, PaxosMachine } from '../../../core/paxos'
 import { eachStep, LastSeen, type Invariant, type NodeView } from '../../invariant'
 import { DecidedConfigurations, FactCursor, isSameValue, named } from './value'
@@ -28,16 +29,15 @@ export const executedPrefix = eachStep<PaxosMachine>(
 
 export const monotonic = eachStep<PaxosMachine>(
   'Chosen, applied and trimmed never go back, and keep their order', 'van Renesse and Altinbuken, Paxos Made Moderately Complex, section 2.1 (slot_out)', () => {
-    const seen = new LastSeen<{ readonly committed: number; readonly applied: number; readonly first: number }>()
+    const seen = new LastSeen<MachineStatus>()
+    const wentBack = (id: string, what: string, from: number, to: number): string | null => (to < from ? `${id}: ${what} goes back from ${from} to ${to}.` : null)
     return (node) => {
-      const { committedIndex: committed, appliedIndex: applied, firstIndex: first } = node.machine.status()
-      const now = { committed, applied, first }
+      const { id } = node
+      const now = node.machine.status()
       const before = seen.replace(node, now) ?? now
-      if (applied > committed) return `${node.id} has applied slot ${applied}, and only ${committed} are chosen.`
-      for (const what of ['committed', 'applied', 'first'] as const) {
-        if (now[what] < before[what]) return `${node.id}: ${what} goes back from ${before[what]} to ${now[what]}.`
-      }
-      return null
+      if (now.appliedIndex > now.committedIndex) return `${id} has applied slot ${now.appliedIndex}, and only ${now.committedIndex} are chosen.`
+      return wentBack(id, 'committed', before.committedIndex, now.committedIndex) ?? wentBack(id, 'applied', before.appliedIndex, now.appliedIndex) ??
+        wentBack(id, 'first', before.firstIndex, now.firstIndex)
     }
   },
 )
@@ -70,11 +70,10 @@ export const configurationInForce = eachStep<PaxosMachine>(
         }
       }
       const slot = committedIndex + 1
-      const ours = history.at(slot)
-      const theirs = slot > decided.chosen + 1 ? null : decided.at(slot)
-      if (theirs === null || theirs === ours) return null
-      const [ourVoters, theirVoters] = [ours, theirs].map(({ quorum }) => quorum.voters.join(', '))
-      return ourVoters === theirVoters ? null : `${node.id} has the voters ${ourVoters} in slot ${slot}, where the chosen values say ${theirVoters}.`
+      const ours = history.at(slot).quorum.voters
+      const theirs = slot > decided.chosen + 1 ? undefined : decided.at(slot)?.quorum.voters
+      if (theirs === undefined || (ours.length === theirs.length && ours.every((id, i) => id === theirs[i]))) return null
+      return `${node.id} has the voters ${ours.join(', ')} in slot ${slot}, where the chosen values say ${theirs.join(', ')}.`
     }
   },
 )

@@ -1,12 +1,8 @@
-import type { PbftMachine } from '../../../core/pbft'
+import type { PbftMachine, TraceEntry } from '../../../core/pbft'
 import type { Invariant, NodeView } from '../../invariant'
 import { TraceCursor } from './trace-cursor'
 
-interface Said {
-  readonly view: number
-  readonly sequence: number
-  readonly digest: string
-}
+type Said = Extract<TraceEntry, { kind: 'said' }>
 
 /**
  * No correct replica signs two different pre-prepares, prepares or commits for one view and sequence number, not across crashes either. So
@@ -17,18 +13,19 @@ export const noContradiction: Invariant<PbftMachine> = {
   source: 'Castro and Liskov, OSDI 1999, section 4.2',
   begin() {
     const cursor = new TraceCursor()
-    const said = new Map<string, Map<string, Said>>()
+    /** By replica, then by sequence number. */
+    const said = new Map<string, Map<number, Said[]>>()
     const opened = new Map<string, number>()
     const check = (node: NodeView<PbftMachine>): string | null => {
       let own = said.get(node.id)
-      if (!own) said.set(node.id, own = new Map<string, Said>())
+      if (!own) said.set(node.id, own = new Map<number, Said[]>())
       for (const entry of cursor.take(node)) {
         if (entry.kind === 'opened') opened.set(node.id, Math.max(opened.get(node.id) ?? 0, entry.view))
         if (entry.kind !== 'said') continue
         const { view, sequence, digest, statement } = entry
-        const key = `${statement} ${view} ${sequence}`
-        const known = own.get(key)
-        if (known === undefined) own.set(key, { view, sequence, digest })
+        const here = own.get(sequence) ?? []
+        const known = here.find((each) => each.view === view && each.statement === statement)
+        if (known === undefined) own.set(sequence, [...here, entry])
         else if (known.digest !== digest) return `${node.id} signed two different ${statement}s for view ${view}, sequence number ${sequence}.`
       }
       return null
@@ -47,7 +44,7 @@ export const noContradiction: Invariant<PbftMachine> = {
         for (const entry of machine.trace.since(0)) {
           if (entry.kind === 'proposed') proposed.add(`${entry.view} ${entry.sequence} ${entry.digest}`)
         }
-        for (const { view, sequence, digest } of said.get(node.id)?.values() ?? []) {
+        for (const { view, sequence, digest } of [...said.get(node.id)?.values() ?? []].flat()) {
           if (view !== machine.view || sequence <= low || proposed.has(`${view} ${sequence} ${digest}`)) continue
           return `${node.id} has forgotten what it said in view ${view} of sequence number ${sequence}.`
         }

@@ -1,6 +1,6 @@
 /** Reads what correct replicas did since the last look, so that a step costs what it changed. */
 import type { PbftMachine, TraceEntry } from '../../../core/pbft'
-import { eachStep, type Invariant, type NodeView, type World } from '../../invariant'
+import { eachStep, LastSeen, type Invariant, type NodeView, type World } from '../../invariant'
 
 /** What only a broken replica notes. The bugs that are planted for tests do. */
 type Misstep =
@@ -9,18 +9,17 @@ type Misstep =
   /** The replica entered a view by a new-view that does not follow from valid view changes. */
   | { readonly kind: 'unfounded'; readonly view: number }
 
+const NOTHING: readonly TraceEntry[] = []
+
 export class TraceCursor {
-  readonly #seen = new Map<string, { readonly incarnation: number; readonly end: number }>()
+  readonly #ends = new LastSeen<number>()
 
   /** Nothing for a liar, or for a node that has never started. */
   take(node: NodeView<PbftMachine>): readonly (TraceEntry | Misstep)[] {
-    if (node.isByzantine || node.incarnation === 0) return []
+    if (node.isByzantine || node.incarnation === 0) return NOTHING
     const { trace } = node.machine
-    const seen = this.#seen.get(node.id)
-    const from = seen?.incarnation === node.incarnation ? seen.end : 0
-    if (trace.end === from) return []
-    this.#seen.set(node.id, { incarnation: node.incarnation, end: trace.end })
-    return trace.since(from)
+    const from = this.#ends.replace(node, trace.end) ?? 0
+    return from === trace.end ? NOTHING : trace.since(from)
   }
 }
 

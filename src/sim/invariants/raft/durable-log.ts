@@ -13,8 +13,8 @@ export class DurableLog {
   #base = 0
 
   /** Takes in what became durable since the last time. */
-  look({ id, durable }: NodeView<RaftMachine>): this {
-    const records = present(durable, `the disk of ${id} is watched`)
+  look({ durable }: NodeView<RaftMachine>): this {
+    const records = present(durable, 'the disk of each node is watched')
     if (records !== this.#records) {
       this.#records = records
       this.#read = 0

@@ -1,0 +1,47 @@
+/** What the checks of invariants may see of a member. Getters over the living state: nothing is copied. */
+import type { Ballot } from './ballot'
+import { isTrusting } from './ballot-election'
+import type { Configuration, ConfigurationHistory } from './configuration'
+import { fingerprintOf } from './fingerprint'
+import { hasLease } from './read-service'
+import type { PaxosState } from './state'
+import type { Accepted, PaxosOptions } from './types'
+
+export class PaxosInspector {
+  readonly #state: PaxosState
+
+  constructor(state: PaxosState) {
+    this.#state = state
+  }
+
+  get promised(): Ballot { return this.#state.promised }
+  get promisedDurable(): Ballot { return this.#state.promisedDurable }
+  get options(): PaxosOptions { return this.#state.options }
+  get history(): ConfigurationHistory { return this.#state.history }
+  get isTrusting(): boolean { return isTrusting(this.#state) }
+  /** The index of the newest durable snapshot of this member; 0 for none. */
+  get snapshotIndex(): number { return this.#state.config.snapshots.latest()?.index ?? 0 }
+  /** The ballot of this member's reign; 0 for none. */
+  get reigns(): Ballot { return this.#state.reign?.ballot ?? 0 }
+  /** The ballot in which this acceptor last granted a lease; 0 for none. */
+  get grants(): Ballot { return this.#state.lease.ballot }
+
+  get holdsLease(): boolean {
+    const { reign } = this.#state
+    return reign?.isLeading === true && hasLease(this.#state, reign)
+  }
+
+  /** Returns what the acceptor holds in `slot`, from memory or from storage. */
+  accepted(slot: number): Accepted | null {
+    const { log } = this.#state
+    return log.get(slot)?.accepted ?? (slot >= log.first && slot <= log.chosen ? log.read(slot, slot, 0)[0] ?? null : null)
+  }
+
+  isPreparedFor(configuration: Configuration): boolean {
+    return this.#state.reign?.isPreparedFor(configuration) ?? false
+  }
+
+  fingerprint(rename: (id: string) => string): string {
+    return fingerprintOf(this.#state, rename)
+  }
+}
