@@ -67,6 +67,7 @@ export const REGRESSIONS: readonly Regression[] = [
   { protocol: 'raft', seed: 2100, profile: 'options', story: PLACE_NEVER_FILLED },
   { protocol: 'primary-backup', seed: 100, profile: 'options', story: 'three members that were left out catch up one after the other, too slowly' },
   { protocol: 'paxos', seed: 20, profile: 'timeouts', story: NEVER_LONG_ENOUGH },
+  { protocol: 'paxos', seed: 1374, profile: 'timeouts', story: 'a round trip takes longer than an election timeout, and acceptors campaign before they can hear of the leader that they have promised' },
   { protocol: 'pbft', seed: 155, profile: 'timeouts', story: GIVEN_UP_TOO_SOON },
   { protocol: 'pbft', seed: 551, profile: 'moments', story: LEFT_BEFORE_DURABLE },
   { protocol: 'pbft', seed: 123, profile: 'transfers', story: OUTRUN },

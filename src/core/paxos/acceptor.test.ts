@@ -54,6 +54,21 @@ describe('an acceptor', () => {
     expect(node.machine.status().lastIndex).toBe(0)
   })
 
+  it('gives the candidate that it has promised two election timeouts before it campaigns itself', () => {
+    const { node, hear } = acceptor()
+    const roleAfter = (ticks: number): string => {
+      for (let i = 0; i < ticks; i++) {
+        hear('b', { kind: 'heartbeat', leads: 0, leader: 0, chosen: 0, last: 0, isQuorumConnected: true, isTrusting: false, hearsYou: true })
+        node.tick()
+      }
+      return node.machine.status().role
+    }
+    hear('c', prepare(B2))
+    node.sync()
+    expect(roleAfter(19)).toBe('follower')
+    expect(roleAfter(10)).toBe('candidate')
+  })
+
   it('reports the last thing it accepted in each slot to a later ballot', () => {
     const { node, hear, takeSent } = acceptor()
     hear('b', accept(B1, entry(1, B1), entry(2, B1)))

@@ -30,7 +30,7 @@ export function receivePrepare(state: PaxosState, from: string, prepare: Prepare
     preempted(state, ballot, `${from} prepares a later ballot`)
     state.promise(ballot)
     if (state.lease.ballot !== ballot) state.lease = { ballot: 0, untilTick: 0 }
-    state.election.resetTimer(state.ticks)
+    state.election.waitForCandidate(state.ticks)
   }
   const { entries, next } = report(state, prepare.from)
   state.sendDurable(from, { kind: 'promise', ballot, from: prepare.from, next, chosen: state.log.chosen, entries })

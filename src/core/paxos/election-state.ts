@@ -51,6 +51,11 @@ export class Election {
     this.timeoutTicks = shortest + this.#random.integer(0, shortest)
   }
 
+  /** Gives the candidate that this member has promised one more timeout: the promise has to travel there, and the first heartbeat back. */
+  waitForCandidate(tick: number): void {
+    this.resetTimer(tick + this.#timing.electionTicks)
+  }
+
   hears(id: string, tick: number): boolean {
     const heard = this.heard.get(id)
     return heard !== undefined && tick - heard.tick < this.#timing.electionTicks
