@@ -32,6 +32,8 @@ export interface Answer {
   readonly label?: string
   /** `members` are only those that it could name so far. Nobody is dropped on that word. */
   readonly namesSome?: true
+  /** `members` were read in an earlier round. The member is asked again at once if another member names other members. */
+  readonly repeatsMembers?: true
   /** If the engine has no id for a cluster. Left out while the member cannot tell what it holds. */
   readonly trail?: Trail
   readonly said: Omit<NodeObservation, keyof About>
@@ -51,7 +53,7 @@ export interface Access {
 
 /** A connection to one member, at its own endpoint. */
 export interface Member {
-  /** Never throws. `known` are the members so far, each with every address at which it was found. */
+  /** Never throws. `known` are the members so far, each with every address at which it was found. It is the same array until a member's list changes. */
   ask(timeoutMs: number, known: readonly KnownMember[]): Promise<AskOutcome>
   close(): void
 }

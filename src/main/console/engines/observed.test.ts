@@ -43,6 +43,18 @@ test('a member under a second address is one member', async () => {
   expect(seen()).toEqual({ a: 'ok' })
 })
 
+test('once a member names a new one, those that repeated an old list are asked again in the same round', async () => {
+  const answers: Record<string, Answer> = { 'a:1': says('a', { members: ['a', 'b', 'c'].map(member) }), 'b:1': says('b', { repeatsMembers: true }), 'c:1': says('c') }
+  const { cluster, asked } = clusterOf(['a:1'], answers)
+  await cluster.discover()
+  asked.length = 0
+  await cluster.observeAll()
+  expect(asked.splice(0)).toEqual(['a:1', 'b:1', 'c:1'])
+  answers['a:1'] = says('a', { members: ['a', 'b', 'c', 'd'].map(member) })
+  await cluster.observeAll()
+  expect(asked).toEqual(['a:1', 'b:1', 'c:1', 'b:1'])
+})
+
 test('an address of the user that never answers is shown as a member', async () => {
   const { cluster, seen } = clusterOf(['a:1', 'b:1'], { 'a:1': says('a') })
   await cluster.discover()

@@ -1,10 +1,11 @@
 /** A cluster that others run: every member is asked on its own, and what each says is passed on as it arrives. */
 import type { Target } from '../../../contract/engines'
+import { diff } from '../../../core/base'
 import { silentObservation, type ClusterMoment, type ExpectedMember, type NodeObservation } from '../../../core/observation'
 import { isDialable } from './admitted'
 import type { About, Answer, AskOutcome, Engine, Member } from './engine'
 import { DISCOVERY_ROUNDS_MAX, HINT_RETRY_MS, MEMBERS_MAX, OBSERVE_TIMEOUT_MS } from './limits'
-import { afterAnswer, afterEntrance, canonical, endpointId, expectedOf, knownIn, memberAt, newMembership, targetsOf, without, type Membership, type Place } from './membership'
+import { afterAnswer, afterEntrance, canonical, endpointId, expectedOf, knownIn, memberAt, newMembership, targetsOf, without, type Heard, type Membership, type Place } from './membership'
 import type { TlsMaterial } from './pem'
 import type { Tunnels } from './ports'
 import { connectMember } from './through'
@@ -37,7 +38,9 @@ export class ObservedCluster {
   readonly #asking = new Map<string, Promise<NodeObservation>>()
   readonly #latest = new Map<string, NodeObservation>()
   /** By member: what its last answer told beside the observation. */
-  readonly #named = new Map<string, Pick<Answer, 'members' | 'hints' | 'moreToTell' | 'label'>>()
+  readonly #named = new Map<string, Pick<Answer, 'members' | 'hints' | 'moreToTell' | 'label' | 'repeatsMembers'>>()
+  /** By member: its last word on who is who, if that left the membership as it is. The same word again needs no work. */
+  readonly #agreed = new Map<string, Heard>()
   /** When each hint was last followed. */
   readonly #hintTriedAtMs = new Map<string, number>()
   readonly #trails: Trails
@@ -83,7 +86,11 @@ export class ObservedCluster {
   async observeAll(): Promise<readonly NodeObservation[]> {
     const targets = [...this.#roll.targets, ...this.#dueHints()]
     this.#forgetUnused(targets)
+    const { known } = this.#roll
     const told = await Promise.all(targets.map((target) => this.#observe(target)))
+    // An old list beside a new one would look like members that disagree.
+    const outdated = known === this.#roll.known ? [] : this.#roll.targets.filter(({ nodeId }) => this.#named.get(nodeId)?.repeatsMembers && this.#latest.get(nodeId)?.reachability === 'ok')
+    told.push(...await Promise.all(outdated.map((target) => this.#observe(target))))
     const byNode = new Map(told.map((observation) => [observation.nodeId, observation]))
     const observations = this.expected.map((member) => byNode.get(member.id)).filter((each) => each !== undefined)
     const answering = observations.filter(({ reachability }) => reachability === 'ok')
@@ -188,7 +195,7 @@ export class ObservedCluster {
     }
     this.#named.set(memberId, told)
     if (vouchesFor !== undefined) this.#keep(afterVouching(this.#membership, target.endpoint, vouchesFor))
-    this.#keep(afterAnswer(this.#membership, { endpoint: target.endpoint, clusterId, memberId, members: told.members }, told.namesSome ?? this.#options.engine.forgetsMembers))
+    this.#hear({ endpoint: target.endpoint, clusterId, memberId, members: told.members, dropsNobody: told.namesSome ?? this.#options.engine.forgetsMembers })
     if (target.memberId !== null && target.memberId !== memberId) {
       return silentObservation(about, 'unknown',
         `${target.endpoint} answers as another member (${memberId}). Its advertised address may be wrong, or a proxy stands before it.`)
@@ -199,8 +206,16 @@ export class ObservedCluster {
     return { ...said, ...about, nodeId: memberId, name: name === '' ? memberId : name, ...(wentBack && { readings: [...(said.readings ?? []), wentBack] }) }
   }
 
+  #hear(heard: Heard & { readonly dropsNobody: boolean | undefined }): void {
+    if (diff(this.#agreed.get(heard.memberId), heard) === undefined) return
+    // Only members are remembered, since a stranger can answer under ever new ids.
+    if (this.#roll.known.some(({ id }) => id === heard.memberId)) this.#agreed.set(heard.memberId, heard)
+    this.#keep(afterAnswer(this.#membership, heard, heard.dropsNobody))
+  }
+
   #keep(next: Membership): void {
     if (next === this.#membership) return
+    this.#agreed.clear()
     this.#membership = next
     this.#roll = rollOf(next, this.#options.engine)
     const ids = new Set(this.expected.map((member) => member.id))

@@ -6,18 +6,24 @@ const REST_MS_MAX = 60_000
 /** A reading hangs if it takes this long, and this many times as long as the last one. */
 const HANGS_AFTER = { ms: 10_000, times: 3 } as const
 
-const FEW = { rounds: 4, msMax: 15_000 } as const
+/** A page is read in every so many rounds, and at least once in this time. */
+const PACES = {
+  figures: { rounds: 4, msMax: 20_000 },
+  /** For settings and lists of members, whose changes show in other answers too. */
+  rarely: { rounds: 12, msMax: 60_000 },
+} as const
 
 /**
- * Paces a page of figures, which costs more than all other questions of a round. The returned function is called once in each round. It is true in the
- * first and then in every fourth, or sooner where rounds are far apart.
+ * Paces a page that is costly or rarely changes. The returned function is called once in each round. It is true in the first and then at the pace.
+ * It is also true if one of `signs` differs from the round before: the page may have changed with it.
  */
-export function everyFewRounds(): () => boolean {
-  let last = { rounds: Infinity, atMs: 0 }
-  return () => {
+export function everyFewRounds(pace: keyof typeof PACES = 'figures'): (...signs: readonly unknown[]) => boolean {
+  const { rounds, msMax } = PACES[pace]
+  let last = { rounds: Infinity, atMs: 0, signs: [] as readonly unknown[] }
+  return (...signs) => {
     last.rounds += 1
-    if (last.rounds < FEW.rounds && performance.now() - last.atMs < FEW.msMax) return false
-    last = { rounds: 0, atMs: performance.now() }
+    if (last.rounds < rounds && performance.now() - last.atMs < msMax && signs.every((sign, i) => sign === last.signs[i])) return false
+    last = { rounds: 0, atMs: performance.now(), signs }
     return true
   }
 }

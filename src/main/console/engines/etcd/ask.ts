@@ -2,6 +2,7 @@
 import type { Access, AskOutcome, Member } from '../engine'
 import { orAfter } from '../../time/or-after'
 import { PageReader } from '../http'
+import type { KnownMember } from '../membership'
 import { everyFewRounds } from '../paced'
 import { examineTransport, explain } from '../transport'
 import type { Trouble } from '../trouble'
@@ -30,6 +31,9 @@ export class EtcdMemberConnection implements Member {
   readonly #progress: PageReader
   readonly #vitals: VitalsReader
   readonly #areVitalsDue = everyFewRounds()
+  readonly #areMembersDue = everyFewRounds('rarely')
+  /** The list of the last round; null if that round gave none. */
+  #members: EtcdAnswer['members'] = null
   #diagnosis: { readonly about: string; readonly trouble: Trouble; readonly atMs: number } | null = null
   #diagnosing: Promise<Trouble> | null = null
   #timeoutsInARow = 0
@@ -52,35 +56,43 @@ export class EtcdMemberConnection implements Member {
     this.#vitals.close()
   }
 
-  async ask(timeoutMs: number): Promise<AskOutcome> {
-    const read = await this.read(timeoutMs)
-    if (!read.ok) this.#vitals.forget('not-measured')
-    else if (this.#areVitalsDue()) void this.#vitals.refresh()
-    return read.ok ? { ok: true, answer: answerOf({ ...read.answer, health: this.#vitals.latest }) } : read
+  async ask(timeoutMs: number, known: readonly KnownMember[] = []): Promise<AskOutcome> {
+    const before = this.#members
+    const read = await this.read(timeoutMs, known)
+    this.#members = read.ok ? read.answer.members : null
+    if (!read.ok) {
+      this.#vitals.forget('not-measured')
+      return read
+    }
+    if (this.#areVitalsDue()) void this.#vitals.refresh()
+    return { ok: true, answer: { ...answerOf({ ...read.answer, health: this.#vitals.latest }), ...(before !== null && before === this.#members && { repeatsMembers: true }) } }
   }
 
   /** In etcd's own words. */
-  async read(timeoutMs: number): Promise<ReadOutcome> {
+  async read(timeoutMs: number, known: readonly KnownMember[] = []): Promise<ReadOutcome> {
     const deadlineMs = Date.now() + timeoutMs
     const held = await this.#token.get(Date.now() + timeoutMs * TOKEN_SHARE)
     if (held.kind === 'rejected') return { ok: false, trouble: held.trouble }
-    const listing = this.#withToken((token) => this.channel.memberList(token, deadlineMs), deadlineMs)
     const status = await this.#timedStatus(deadlineMs)
     if (!status.ok) {
       const trouble = await this.#troubleOf(status, timeoutMs, deadlineMs)
-      // Same deadline: it has ended or is about to. Nothing may be open when the channel is dialled again.
-      await listing
       this.#countTimeout(trouble)
       return { ok: false, trouble }
     }
     this.#timeoutsInARow = 0
-    const { leader, header } = status.value
-    const asksRaft = leader === NO_LEADER || leader === header.member_id
-    const progress = asksRaft ? this.#progress.read('/debug/vars', deadlineMs - Date.now()) : null
-    const [members, page] = await Promise.all([listing, progress])
+    const { leader, header, raftTerm } = status.value
+    const follows = leader !== NO_LEADER && leader !== header.member_id
+    // The leader's list is read in each round. Once that changes, so does `known`.
+    const repeated = !this.#areMembersDue(known, header.member_id, raftTerm) && follows ? this.#members : null
+    const [members, page] = await Promise.all([repeated ?? this.#listMembers(deadlineMs), follows ? null : this.#progress.read('/debug/vars', deadlineMs - Date.now())])
     const raft = parseDebugVars(page?.text ?? '')
     this.#diagnosis = null
-    return { ok: true, answer: { status: status.value, members: members.ok ? members.value : null, raft, rttMs: status.rttMs } }
+    return { ok: true, answer: { status: status.value, members, raft, rttMs: status.rttMs } }
+  }
+
+  async #listMembers(deadlineMs: number): Promise<EtcdAnswer['members']> {
+    const listed = await this.#withToken((token) => this.channel.memberList(token, deadlineMs), deadlineMs)
+    return listed.ok ? listed.value : null
   }
 
   #countTimeout(trouble: Trouble): void {

@@ -46,6 +46,11 @@ export class FormerHolder {
     this.#line = line
   }
 
+  /** True while a former holder has not been seen to step down. */
+  get isWatching(): boolean {
+    return this.#former !== undefined
+  }
+
   /** Takes each reading of the store. Never rejects. */
   async see(cluster: Cluster): Promise<void> {
     const holder = holderIn(cluster)

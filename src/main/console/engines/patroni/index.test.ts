@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { memberPlayedBy } from '../played.fixture'
 import { primary, standby } from './answers.fixture'
 import { connect } from './index'
@@ -11,6 +11,28 @@ async function answerTo(own: string, status = 200) {
 
 test('a member answers although its store hangs', async () => {
   expect(await answerTo(standby({ cluster_unlocked: true }))).toMatchObject({ answer: { memberId: null, said: { groups: [{ role: 'standby' }] } } })
+})
+
+test('a standby reads the store in every fourth round only, and at once when its timeline changes', async () => {
+  vi.useFakeTimers({ toFake: ['performance'] })
+  onTestFinished(() => void vi.useRealTimers())
+  let [own, readings] = [standby(), 0]
+  const member = await memberPlayedBy(connect, onTestFinished, (part, socket) => {
+    if (part.includes('GET /cluster')) readings += 1
+    socket.end(`HTTP/1.0 200 OK\r\n\r\n${part.includes('GET /patroni') ? own : '{"members":[]}'}`)
+  })
+  const known = [] as const
+  const readingsAfter = async (rounds: number): Promise<number> => {
+    for (let round = 0; round < rounds; round += 1) {
+      await member.ask(60_000, known)
+      vi.advanceTimersByTime(5_000)
+    }
+    return readings
+  }
+  expect(await readingsAfter(3)).toBe(1)
+  own = standby({ timeline: 9 })
+  await readingsAfter(1)
+  await expect.poll(() => readings).toBe(2)
 })
 
 test.each([

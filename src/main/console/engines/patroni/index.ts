@@ -12,7 +12,7 @@ import { noRights, tooOld, TroubleError } from '../trouble'
 import { PATRONI } from './description'
 import { FormerHolder } from './former-holder'
 import { answerOf } from './observation'
-import { clusterOf, ownOf, settingsOf, type Cluster, type Settings } from './pages'
+import { clusterOf, ownOf, settingsOf, takesWrites, type Cluster, type Own, type Settings } from './pages'
 
 /** `/cluster` makes the member read the store. */
 const STORE_INTERVAL_MS = 2_000
@@ -28,7 +28,9 @@ class MemberSession implements Session {
   #cluster: Cluster | null = null
   #settings: Settings | null = null
   #storeDueAtMs = 0
-  readonly #areSettingsDue = everyFewRounds()
+  #isStoreWanted = false
+  readonly #isStoreDue = everyFewRounds()
+  readonly #areSettingsDue = everyFewRounds('rarely')
 
   constructor(line: Line) {
     this.#endpoint = line.endpoint
@@ -43,20 +45,28 @@ class MemberSession implements Session {
     if (status !== 200) throw new Error(`/patroni has the status ${status}`)
     const own = ownOf(text)
     if (TOO_OLD.test(own.patroni.version)) throw new TroubleError(tooOld(endpoint, PATRONI, own.patroni.version, '2.0'))
-    if (performance.now() >= this.#storeDueAtMs) {
+    const signs = [known, own.role, own.state, own.timeline, own.cluster_unlocked, own.pause, own.replication.map(({ sync_state }) => sync_state).join()]
+    if (this.#isStoreDue(...signs)) this.#isStoreWanted = true
+    if ((this.#isStoreWanted || this.#needsEachRound(own)) && performance.now() >= this.#storeDueAtMs) {
       // The first answer has to name the members, if the member has just seen the store.
       const patienceMs = this.#storeDueAtMs === 0 && !own.cluster_unlocked ? STORE_TIMEOUT_MS : STORE_PATIENCE_MS
-      await orAfter(this.#readStore(typeof own.xlog?.location === 'bigint'), patienceMs, undefined)
+      // The settings say whether commits wait, so a primary needs them more often.
+      await orAfter(this.#readStore(this.#areSettingsDue(...signs) || (takesWrites(own) && this.#isStoreWanted)), patienceMs, undefined)
     }
     return answerOf({ ...timing, endpoint, known, own, dateMs, certificateEndsAtMs, cluster: this.#cluster, settings: this.#settings, unguarded: this.#former.unguarded })
   }
 
-  /** Each page costs a connection. The settings say whether commits wait, so only a primary needs them each time. */
-  async #readStore(isPrimary: boolean): Promise<void> {
+  /** All members read the same store, and each page costs a connection. So a standby reads it less often, as long as nothing is unusual. */
+  #needsEachRound(own: Own): boolean {
+    return takesWrites(own) || own.role === 'standby_leader' || own.cluster_unlocked || this.#cluster === null || Boolean(this.#cluster.scheduled_switchover) || this.#former.isWatching
+  }
+
+  async #readStore(withSettings: boolean): Promise<void> {
     this.#storeDueAtMs = Infinity
+    this.#isStoreWanted = false
     const read = <Value>(path: string, parse: (text: string) => Value): Promise<Value | null> =>
       this.#pages.get(path, STORE_TIMEOUT_MS).then(({ status, text }) => (status === 200 ? parse(text) : null)).catch(() => null)
-    const [cluster, settings] = await Promise.all([read('/cluster', clusterOf), this.#areSettingsDue() || isPrimary || this.#settings === null ? read('/config', settingsOf) : null])
+    const [cluster, settings] = await Promise.all([read('/cluster', clusterOf), withSettings || this.#settings === null ? read('/config', settingsOf) : null])
     this.#cluster = cluster
     this.#settings = settings ?? this.#settings
     this.#storeDueAtMs = performance.now() + STORE_INTERVAL_MS

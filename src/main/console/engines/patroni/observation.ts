@@ -4,7 +4,7 @@ import type { Answer } from '../engine'
 import type { Page } from '../http'
 import { endpointId, memberAt, type KnownMember } from '../membership'
 import { clockOffsetMs, lagWith, logWith, NOT_REPORTED, saidWith, type Timed } from '../said'
-import { apiOf, holderIn, type Cluster, type Own, type Settings } from './pages'
+import { apiOf, holderIn, takesWrites, type Cluster, type Own, type Settings } from './pages'
 
 export interface Told extends Omit<Timed<unknown>, 'value'>, Pick<Page, 'dateMs' | 'certificateEndsAtMs'> {
   readonly endpoint: string
@@ -62,7 +62,7 @@ function groupOf(told: Told, ownId: string, members: readonly KnownMember[]): Gr
   const peers = peersOf(told, members)
   // Patroni lets any member confirm that streams and has no tag against it.
   const among = peers.flatMap(({ id }) => (members.some((each) => each.id === id) && !cluster?.members.some(({ name, tags }) => idOf(name) === id && tags?.nosync) ? [id] : []))
-  const isStrict = typeof xlog?.location === 'bigint' && settings?.synchronous_mode === true && settings.synchronous_mode_strict
+  const isStrict = takesWrites(told.own) && settings?.synchronous_mode === true && settings.synchronous_mode_strict
   return {
     groupId: GROUP_ID, rule: 'primary', role, failover: failoverOf(told), members: NOT_REPORTED, peers,
     fence: typeof timeline === 'bigint' ? { kind: 'pg-timeline', value: timeline } : NOT_REPORTED,
@@ -82,14 +82,14 @@ function switchoverOf({ cluster }: Told): string | null {
 
 function readingsOf(told: Told, ownId: string, { peers }: GroupObservation): Reading[] {
   const { own, cluster, settings, unguarded } = told
-  const [unseenMs, switchover, takesWrites] = [storeUnseenForMs(told), switchoverOf(told), typeof own.xlog?.location === 'bigint']
+  const [unseenMs, switchover] = [storeUnseenForMs(told), switchoverOf(told)]
   const lag = cluster?.members.find(({ name }) => idOf(name) === ownId)?.lag ?? 0n
   const isConfirmed = peers.some(({ sync }) => sync === 'sync' || sync === 'quorum')
   const found: readonly (Reading | false)[] = [
     unseenMs !== null && { rule: 'patroni.store-unseen', value: unseenMs },
     unguarded !== null && { rule: 'patroni.unguarded-primary', about: null, subject: unguarded },
-    takesWrites && own.cluster_unlocked && cluster !== null && unseenMs === null && { rule: 'patroni.unlocked' },
-    takesWrites && settings?.synchronous_mode === true && !settings.synchronous_mode_strict && !isConfirmed && { rule: 'patroni.asynchronous' },
+    takesWrites(own) && own.cluster_unlocked && cluster !== null && unseenMs === null && { rule: 'patroni.unlocked' },
+    takesWrites(own) && settings?.synchronous_mode === true && !settings.synchronous_mode_strict && !isConfirmed && { rule: 'patroni.asynchronous' },
     !own.xlog && { rule: 'patroni.not-running', detail: own.state },
     lag > 0n && own.tags?.nofailover !== true && { rule: 'patroni.too-far-behind', value: Number(lag) },
     own.watchdog_failed && { rule: 'patroni.watchdog' },

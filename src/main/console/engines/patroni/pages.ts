@@ -58,6 +58,8 @@ export type Settings = v.InferOutput<typeof settingsSchema>
 const reader = <Schema extends v.GenericSchema>(schema: Schema) => (page: string): v.InferOutput<Schema> => fitted(schema, jsonOf(page))
 export const [ownOf, clusterOf, settingsOf] = [reader(ownSchema), reader(clusterSchema), reader(settingsSchema)]
 
+export const takesWrites = ({ xlog }: Own): boolean => typeof xlog?.location === 'bigint'
+
 /** The word for the holder of the lock differs by version, and in a standby cluster. */
 export const holderIn = ({ members }: Cluster): Listed | undefined => members.find(({ role }) => ['leader', 'master', 'primary', 'standby_leader'].includes(role))
 

@@ -48,4 +48,5 @@ export const addressOf = (host = '', port = ''): string | null =>
   (/^[\w.:-]{1,253}$/.test(host) && /^[1-9]\d{0,4}$/.test(port) && Number(port) < 2 ** 16 ? endpointAt(host, port) : null)
 
 /** Those of `names` that are there, for `extras`. */
-export const picked = (fields: Fields, names: readonly string[]): Record<string, string> => Object.fromEntries([...fields].filter(([name]) => names.includes(name)))
+export const picked = (fields: Fields, names: readonly string[]): Record<string, string> =>
+  Object.fromEntries(names.filter((name) => fields.has(name)).map((name) => [name, fields.get(name) ?? '']))

@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
+import type { KnownMember } from '../membership'
 import { memberPlayedBy } from '../played.fixture'
 import { CONNECTED, dataReply, NOT_SERVING, notAllowed, srvr, STATIC } from './answers.fixture'
 import { connect } from './index'
@@ -17,7 +18,7 @@ async function serverWith(told: { srvr: string; data: Buffer | null }) {
     counted.sessions += 1
     socket.write(CONNECTED)
   })
-  return { counted, ask: () => member.ask(PATIENCE_MS, []) }
+  return { counted, ask: (known: readonly KnownMember[] = []) => member.ask(PATIENCE_MS, known) }
 }
 const FOLLOWER = srvr('follower', '0x100000002')
 
@@ -36,9 +37,24 @@ test('a session that an election ends does not make the server seem to fail', as
   const { ask } = await serverWith(told)
   await ask()
   told.data = null
+  told.srvr = srvr('follower', '0x200000000')
   expect(await ask()).toMatchObject({ answer: { memberId: '1' } })
   told.srvr = NOT_SERVING
   expect(await ask()).toMatchObject({ answer: { said: { groups: [{ leaderId: null }] } } })
+})
+
+test('a follower repeats its members until another member names others, or its epoch changes', async () => {
+  const told = { srvr: FOLLOWER, data: dataReply(STATIC) }
+  const { ask } = await serverWith(told)
+  const known: KnownMember[] = []
+  await ask(known)
+  told.data = dataReply(STATIC.replace(/server\.3=.*\n/, ''))
+  expect(await ask(known)).toMatchObject({ answer: { members: { length: 3 }, repeatsMembers: true } })
+  const news = [...known]
+  expect(await ask(news)).toMatchObject({ answer: { members: { length: 2 } } })
+  told.data = dataReply(STATIC)
+  told.srvr = srvr('follower', '0x200000000')
+  expect(await ask(news)).toMatchObject({ answer: { members: { length: 3 } } })
 })
 
 test.each([

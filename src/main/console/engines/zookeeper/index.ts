@@ -24,6 +24,9 @@ class ServerSession implements Session {
   readonly #refusedAtMs = new Map<string, number>()
   #monitored: Pick<Told, 'figures' | 'rates'> & { readonly atMs: number } = { figures: new Map(), rates: new Map(), atMs: -Infinity }
   readonly #isMonitorDue = everyFewRounds()
+  readonly #isConfigurationDue = everyFewRounds('rarely')
+  /** The configuration of the last round; null if that round gave none. */
+  #told: Configuration | null = null
   #client: Client | null = null
   #mode: Status['mode'] | null = null
   #reading: Promise<Configuration> | null = null
@@ -37,16 +40,22 @@ class ServerSession implements Session {
     const { endpoint, access } = this.#line
     const { value: srvr, rttMs } = await timed(() => this.#say('srvr'))
     const asked = { endpoint, isSecure: access.tls !== null, known, rttMs }
+    const before = this.#told
+    this.#told = null
     if (isNotServing(srvr)) return notServing(asked)
     if (isRefused(srvr)) throw new TroubleError(noRights(endpoint, 'the word srvr', '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg'))
     const status = statusOf(srvr)
     if (TOO_OLD.test(status.version)) throw new TroubleError(tooOld(endpoint, ZOOKEEPER, status.version, '3.5'))
-    const [configuration] = await Promise.all([status.mode === 'standalone' ? null : this.#configuration(), this.#monitor(status)])
+    // The leader's configuration is read in each round. Once its members change, so does `known`.
+    const repeated = !this.#isConfigurationDue(known, status.mode, status.epoch) && status.mode !== 'leader' ? before : null
+    const [configuration] = await Promise.all([status.mode === 'standalone' ? null : repeated ?? this.#configuration(), this.#monitor(status)])
     if (configuration === 'not-serving') return notServing(asked)
+    this.#told = configuration
     const { figures, rates } = this.#monitored
-    return answerOf(asked, {
+    const answer = answerOf(asked, {
       status, configuration, figures: new Map([...figures, ...status.figures]), rates, refusedWords: [...this.#refusedAtMs.keys()].sort(), certificateEndsAtMs: this.#line.certificateEndsAtMs,
     })
+    return repeated === null ? answer : { ...answer, repeatsMembers: true }
   }
 
   close(): void {
