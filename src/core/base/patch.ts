@@ -33,14 +33,19 @@ function diffItems(before: readonly unknown[], after: readonly unknown[]): Patch
 
 function diffKeys(before: Plain, after: Plain): Patch | undefined {
   let patch: Record<string, Patch | null> | undefined
+  let shared = 0
   for (const key of Object.keys(after)) {
     const value = after[key]
     if (value === undefined) continue
-    const known = Object.hasOwn(before, key) ? before[key] : undefined
-    const inner = known === undefined ? ([value] as const) : diff(known, value)
+    const known = before[key]
+    const isSame = Object.is(known, value)
+    const isShared = isSame || (known !== undefined && Object.hasOwn(before, key))
+    if (isShared) shared++
+    const inner = isSame ? undefined : isShared ? diff(known, value) : ([value] as const)
     if (inner !== undefined) assign((patch ??= {}), key, inner)
   }
-  for (const key of Object.keys(before)) if (before[key] !== undefined && after[key] === undefined) assign((patch ??= {}), key, null)
+  const keys = Object.keys(before)
+  if (keys.length > shared) for (const key of keys) if (before[key] !== undefined && after[key] === undefined) assign((patch ??= {}), key, null)
   return patch
 }
 

@@ -100,13 +100,14 @@ export class ObservationStore {
         done.push(() => (stream.stored = true))
       }
       const old = nowMs - (stream.head[0]?.atMs ?? nowMs) >= HISTORY_LIMITS.segmentAgeMsMax
-      const isLarge = stream.head.slice(1).reduce((sum, { patch }) => sum + patch.length, 0) >= HISTORY_LIMITS.segmentCharactersMax
+      const isLarge = stream.written < stream.head.length && stream.head.reduce((sum, { patch }, i) => (i === 0 ? 0 : sum + patch.length), 0) >= HISTORY_LIMITS.segmentCharactersMax
       if (stream.head.length >= HISTORY_LIMITS.segmentRecords || old || isLarge || stream.isBrokenOff) {
         done.push(this.sealStream(stream))
         continue
       }
       const unwritten = stream.head.slice(stream.written)
-      if (unwritten[0] !== undefined) this.insertHead.run(stream.id, unwritten[0].atMs, encodeHead(unwritten))
+      if (unwritten[0] === undefined) continue
+      this.insertHead.run(stream.id, unwritten[0].atMs, encodeHead(unwritten))
       const written = stream.head.length
       done.push(() => (stream.written = written))
     }

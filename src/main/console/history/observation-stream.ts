@@ -3,7 +3,7 @@ import { deflateSync, inflateSync } from 'node:zlib'
 import { applyPatch, fromJson, type Patch } from '../../../core/base'
 import type { GroupObservation, NodeObservation } from '../../../core/observation'
 import type { Recorded } from './crowd'
-import { pack, unpack, unseal } from './sealed'
+import { pack, seal, unpack, unseal } from './sealed'
 
 /** One record: when it was said, and how it differs from the one before; '' where it does not. */
 export interface StoredRecord {
@@ -31,10 +31,17 @@ export function encodeSegment(records: readonly StoredRecord[]): Buffer {
   return deflateSync(`[${items.join(',')}]`)
 }
 
-/** A row of the head: the records of one flush. */
-export const encodeHead = (records: readonly StoredRecord[]): Buffer => pack(records.map(({ atMs, patch }) => `${atMs} ${patch}`).join('\n'))
+/** Compressing a single record shorter than this takes more time than it is worth. */
+const SHORT_CHARACTERS_MAX = 512
 
-/** Null if the row is damaged. Older versions wrote one sealed row for each record. */
+/** A row of the head: the records of one flush. The row has the time of the first record in a column. */
+export function encodeHead(records: readonly StoredRecord[]): Buffer {
+  const [only] = records
+  if (records.length === 1 && only !== undefined && only.patch.length <= SHORT_CHARACTERS_MAX) return seal(Buffer.from(only.patch))
+  return pack(records.map(({ atMs, patch }) => `${atMs} ${patch}`).join('\n'))
+}
+
+/** Null if the row is damaged. */
 export function decodeHead(atMs: number, data: Uint8Array): readonly StoredRecord[] | null {
   const single = unseal(data)
   if (single !== null) return [{ atMs, patch: Buffer.from(single).toString() }]

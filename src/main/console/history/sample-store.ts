@@ -123,11 +123,9 @@ export class SampleStore {
 
   /** Deletes chunks that ended before the time; true when there may be more. */
   dropBefore(cutoffMs: number, rowsMax: number): boolean {
-    const drop = this.db.prepare('DELETE FROM chunk WHERE id IN (SELECT id FROM chunk WHERE series_id = ? AND to_ms < ? LIMIT ?)')
-    let left = rowsMax
-    for (const cluster of this.clusters.values()) {
-      for (const id of cluster.byId.keys()) if (left > 0) left -= drop.run(id, cutoffMs, left).changes
-    }
+    // CROSS JOIN makes SQLite go through the series, and look up the old chunks of each in the index.
+    const drop = this.db.prepare('DELETE FROM chunk WHERE id IN (SELECT chunk.id FROM series CROSS JOIN chunk ON chunk.series_id = series.id AND to_ms < ? LIMIT ?)')
+    let left = rowsMax - drop.run(cutoffMs, rowsMax).changes
     if (left > 0) left -= this.db.prepare('DELETE FROM times WHERE id IN (SELECT id FROM times WHERE to_ms < ? LIMIT ?)').run(cutoffMs, left).changes
     return left === 0
   }

@@ -43,7 +43,12 @@ export type Registry = ReturnType<typeof createRegistry>
 export function createRegistry(document: RegistryDocument, onChange: () => void) {
   const paused = new Set<string>()
   const known = (): readonly Kept[] => document.get().clusters
-  const find = (id: string): Kept | undefined => known().find((each) => each.id === id)
+  let index = { of: [] as readonly Kept[], byId: new Map<string, Kept>() }
+  /** Each round of each cluster looks it up several times. */
+  const find = (id: string): Kept | undefined => {
+    if (index.of !== known()) index = { of: known(), byId: new Map(known().map((each) => [each.id, each])) }
+    return index.byId.get(id)
+  }
   const info = ({ record, zones: _zones, ...kept }: Kept): ClusterInfo => ({ ...kept, isManaged: record === undefined, paused: paused.has(kept.id) })
   const plain = (name: string): string => name.normalize('NFC').trim().toLowerCase()
   /** Names are compared as people read them: without regard to case. */
