@@ -7,6 +7,7 @@ import type { enginesContract, ReachCode, Target } from '../../../contract/engin
 import { fail, ok, type Failure, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
 import type { Handlers } from '../../../wire/handlers'
+import { inTurns } from '../time/in-turns'
 import { Attached } from './attached'
 import { attachingHandlers } from './attaching'
 import type { Engine } from './engine'
@@ -30,9 +31,6 @@ export { engineOf, ENGINES, KNOWN_ENGINES } from './table'
 
 /** Attached clusters at one console. */
 const CLUSTERS_MAX = 200
-/** From the questions to one cluster to those to the next. */
-const TURN_MS_MAX = 50
-
 type Attempt<Value> = Result<Value, ReachCode>
 
 const failed = <Code extends string>(failure: Failure<Code>) => fail(failure.code, failure.message, failure.hint)
@@ -159,17 +157,12 @@ export class Engines {
     return observations
   }
 
-  /** Asks every member of every cluster what it says. Clusters take turns within `withinMs`, so that no answer waits for those of all the others. */
+  /** Asks every member of every cluster what it says, within `withinMs`. Clusters of one engine follow each other, which takes less processor time. */
   ask(withinMs = 0): void {
-    const turnMs = Math.min(TURN_MS_MAX, withinMs / this.#attached.size)
-    for (const [place, [clusterId, attached]] of [...this.#attached].entries()) {
-      if (!attached.beginsRound()) continue
-      const observe = (): void => void this.observeAll(clusterId).catch((error: unknown) => {
-        this.#ports.log.error(`Observing ${attached.info.name} stopped: ${error instanceof Error ? error.message : String(error)}`)
-      })
-      if (place * turnMs === 0) observe()
-      else setTimeout(observe, place * turnMs).unref()
-    }
+    const due = [...this.#attached.values()].filter((attached) => attached.beginsRound()).sort((one, other) => one.engine.id.localeCompare(other.engine.id))
+    inTurns(due, withinMs, ({ info }) => this.observeAll(info.id).catch((error: unknown) => {
+      this.#ports.log.error(`Observing ${info.name} stopped: ${error instanceof Error ? error.message : String(error)}`)
+    }))
   }
 
   close(): void {

@@ -43,6 +43,19 @@ describe('live', () => {
     expect(settled[1]?.events.map((event) => event.kind)).toEqual(['role-changed', 'epoch-changed', 'leader-elected'])
   })
 
+  it('derives clusters that answer one after the other in one go, and lets none wait long however many follow', () => {
+    const beganMs = Date.now()
+    for (let i = 0; i < 30; i++) {
+      live.observed({ ...says('n1', 'n1', 1n), clusterId: `c${i}` })
+      if (i === 3) live.remove('c2')
+      vi.advanceTimersByTime(10)
+    }
+    vi.advanceTimersByTime(40)
+    const toldAfterMs = settled.filter(({ observations }) => observations.length > 0).map(({ moment }) => moment.atMs - beganMs)
+    expect(toldAfterMs).toHaveLength(29)
+    expect([...new Set(toldAfterMs)]).toEqual([140, 250, 330])
+  })
+
   it('tells who watches the whole view once, then what changed', () => {
     round('n1', 1n)
     const changes: ViewChange[] = []

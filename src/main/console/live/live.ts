@@ -6,9 +6,8 @@ import {
   applyChange, derive, eventsBetween, NOTHING_EARLIER, remember, withPlannedChange, withShownGroups,
   type ClusterDerivation, type ClusterEvent, type Earlier, type Thresholds,
 } from '../../../core/observe'
+import { Batches } from './batches'
 
-/** Observations that arrive within this time are told as one moment. */
-const GATHER_MS = 40
 /** A view is derived again without a new answer only at this age. At the usual poll interval the next answers come sooner. */
 const RENEW_AFTER_MS = 1_050
 /** The same for a cluster that is well and rarely asked. Alerts and incidents take 5 s without a view for a time in which nobody watched. */
@@ -51,11 +50,10 @@ interface Entry {
   earlier: Earlier
   /** As it was last told to those who watch; null if it was not told yet. */
   view: ClusterView | null
-  timer: NodeJS.Timeout | null
 }
 
 const unheard = (clusterId: string, atMs: number): Entry => ({
-  moment: { clusterId, atMs, expected: [], observations: [] }, told: null, pending: [], changed: false, settledAtMs: atMs, earlier: NOTHING_EARLIER, view: null, timer: null,
+  moment: { clusterId, atMs, expected: [], observations: [] }, told: null, pending: [], changed: false, settledAtMs: atMs, earlier: NOTHING_EARLIER, view: null,
 })
 
 /** As far as the members were heard: what they say now may still wait to be read. */
@@ -71,13 +69,12 @@ function viewOf({ moment, thresholds, earlier }: WholeMoment, nowMs: number): Cl
 
 /** Derives what follows from everything heard so far, and starts the next moment. */
 function settle(entry: Entry, options: Omit<LiveOptions, 'onSettled'>): Settled {
-  if (entry.timer) clearTimeout(entry.timer)
   const { told, pending: observations, changed, earlier } = entry
   const whole = wholeOf(entry, options)
   const { moment, thresholds } = whole
   const view = viewOf(whole, options.nowMs())
   const events = observations.length > 0 ? eventsBetween(told, moment, thresholds, earlier) : []
-  Object.assign(entry, { timer: null, pending: [], changed: false, isAnswered: observations.length > 0, settledAtMs: moment.atMs, earlier: remember(earlier, moment, thresholds), view, told: observations.length > 0 ? moment : told } satisfies Partial<Entry>)
+  Object.assign(entry, { pending: [], changed: false, isAnswered: observations.length > 0, settledAtMs: moment.atMs, earlier: remember(earlier, moment, thresholds), view, told: observations.length > 0 ? moment : told } satisfies Partial<Entry>)
   return { moment, observations, events, changed, derivation: view.derivation }
 }
 
@@ -148,9 +145,10 @@ export function createLive(options: LiveOptions) {
     for (const listener of [...listeners]) for (const change of changes) listener(change)
     options.onSettled(settled)
   }
+  const batches = new Batches(options.nowMs, tell)
   const soon = (entry: Entry): void => {
     entry.changed = true
-    if (!closed) entry.timer ??= setTimeout(() => tell(entry), GATHER_MS)
+    batches.add(entry)
   }
 
   return {
@@ -168,7 +166,7 @@ export function createLive(options: LiveOptions) {
       expectMembers(entry, options.zonesOf?.(clusterId), members)
       soon(entry)
     },
-    /** Derives the view from everything heard until now. Watchers get the same after `GATHER_MS` at most. */
+    /** Derives the view from everything heard until now. Watchers get the same once its batch ends. */
     view: (clusterId: string): ClusterView => viewOf(wholeNow(clusterId), options.nowMs()),
     /** With all groups. Several groups are as they were told last, which costs nothing to ask for. */
     whole: (clusterId: string): WholeMoment => lastJudged(wholeNow(clusterId)),
@@ -189,7 +187,7 @@ export function createLive(options: LiveOptions) {
     },
     /** Time passed: what nobody renewed gets older. */
     tick: (): void => {
-      for (const entry of entries.values()) if (!entry.timer && isDue(entry, options.nowMs()) && !passesOn(entry, options)) tell(entry)
+      for (const entry of entries.values()) if (!batches.has(entry) && isDue(entry, options.nowMs()) && !passesOn(entry, options)) tell(entry)
     },
     /** The next moment of each cluster is compared with nothing: what lies between was not seen. */
     forgetBefore: (): void => {
@@ -199,13 +197,13 @@ export function createLive(options: LiveOptions) {
       }
     },
     remove: (clusterId: string): void => {
-      const timer = entries.get(clusterId)?.timer
-      if (timer) clearTimeout(timer)
+      const entry = entries.get(clusterId)
+      if (entry) batches.delete(entry)
       entries.delete(clusterId)
     },
     close: (): void => {
       closed = true
-      for (const entry of entries.values()) if (entry.timer) clearTimeout(entry.timer)
+      batches.clear()
     },
   }
 }
