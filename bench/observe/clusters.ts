@@ -95,12 +95,15 @@ async function startWindow(folder: string, flags: readonly string[]) {
     },
     measure: async (rounds: number) => {
       await pause(WARM_UP_ROUNDS * INTERVAL_MS)
-      const [before, beganMs, residentMb] = [await ask<Usage>(child, 0), performance.now(), [] as number[]]
-      for (let second = 0; second < (rounds * INTERVAL_MS) / 1_000; second += 1) residentMb.push((await ask<Usage>(await pause(1_000, child), 0)).residentMb)
+      const [before, beganMs, seconds] = [await ask<Usage>(child, 0), performance.now(), [] as Usage[]]
+      // By the clock, so that the time measured holds whole rounds however long the console takes to answer.
+      for (let atMs = 1_000; atMs <= rounds * INTERVAL_MS; atMs += 1_000) seconds.push(await ask<Usage>(await pause(Math.max(0, beganMs + atMs - performance.now()), child), 0))
       const { cpuMs, heapMb } = await ask<Usage>(child, 0)
       const coreShare = (cpuMs - before.cpuMs) / (performance.now() - beganMs)
+      const ends = [before, ...seconds].filter((_, second) => (second * 1_000) % INTERVAL_MS === 0)
+      say(`% of a core in each round: ${ends.slice(1).map((end, i) => (100 * (end.cpuMs - (ends[i]?.cpuMs ?? 0)) / INTERVAL_MS).toFixed(1)).join(' ')}`)
       for (const [id] of [...wanted].filter((each) => !isWell(each))) say(`Not well: ${id} ${wordsOn(views.get(id))}`)
-      return { coreShare, heapMb, residentMb: Math.max(...residentMb), clustersWell: [...wanted].filter(isWell).length }
+      return { coreShare, heapMb, residentMb: Math.max(...seconds.map(({ residentMb }) => residentMb)), clustersWell: [...wanted].filter(isWell).length }
     },
   }
 }
