@@ -69,7 +69,12 @@ export class PageReader {
         const head = { status: answer.statusCode ?? 0, dateMs: Date.parse(answer.headers.date ?? ''), certificateEndsAtMs: chainEndOf(answer.socket), isPacked: answer.headers['content-encoding'] === 'gzip' }
         const parts: Buffer[] = []
         let bytes = 0
-        answer.on('error', reject).on('end', () => { resolve({ ...head, body: Buffer.concat(parts) }) }).on('data', (part: Buffer) => {
+        const { socket } = answer
+        answer.on('error', reject).on('end', () => {
+          resolve({ ...head, body: Buffer.concat(parts) })
+          // The server has closed its side. Node would first send a shutdown and wait for it.
+          if (!request.shouldKeepAlive) socket.destroy()
+        }).on('data', (part: Buffer) => {
           if ((bytes += part.length) > bytesMax) stop(new TroubleError(tooLarge(this.#endpoint, bytesMax)))
           else parts.push(part)
         })

@@ -109,8 +109,9 @@ function waitsFor({ info, replicasToWrite }: Asked, peers: readonly PeerObservat
 export function trailOf(info: Fields): { readonly trail?: Trail } {
   if (['loading', 'async_loading', 'master_sync_in_progress'].some((name) => info.get(name) === '1')) return {}
   let keys = 0n
-  for (const [name, text] of info) {
-    const [, all = 0, expiring = 0] = (name.startsWith('db') ? /^keys=(\d{1,19}),expires=(\d{1,19})/.exec(text) : null) ?? []
+  for (const name of info.keys()) {
+    if (!name.startsWith('db')) continue
+    const [, all = 0, expiring = 0] = /^keys=(\d{1,19}),expires=(\d{1,19})/.exec(info.get(name) ?? '') ?? []
     keys += BigInt(all) - BigInt(expiring)
   }
   const id = required(info, 'master_replid', ID)
