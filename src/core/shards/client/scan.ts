@@ -13,7 +13,7 @@ import { standingOf, writtenElsewhere } from './positions'
 import { failed, isFinal, locked, NONSENSE, pauseMs, ROUTER_LIMITS, type Answered, type Failed, type Routed, type Wish } from './types'
 import { askOf, attemptOf, notHeld, type Attempt } from './writes'
 
-type Scan = Extract<Query, { kind: 'scan' }>
+type ScanQuery = Extract<Query, { kind: 'scan' }>
 
 /** What one group answered. */
 interface Part extends Pick<Answered, 'kind' | 'by' | 'standing'> {
@@ -30,7 +30,7 @@ interface Part extends Pick<Answered, 'kind' | 'by' | 'standing'> {
  */
 type Awaited = Map<string, readonly string[]>
 
-function* askGroup(query: Scan, attempt: Attempt, doubted: ReadonlySet<number>, awaited: Awaited): Procedure<Part | Failed> {
+function* askGroup(query: ScanQuery, attempt: Attempt, doubted: ReadonlySet<number>, awaited: Awaited): Procedure<Part | Failed> {
   const { group, withinMs, demand } = attempt
   const asked = `${group} ${demand?.level}`
   const answer = yield* ask(askOf(attempt, 'read', encodeOwnedScan(query, awaited.get(asked))), withinMs)
@@ -63,7 +63,7 @@ function candidates(table: ShardTable, slots: ReadonlySet<number>, isFirst: bool
 }
 
 /** Asks until every slot is answered for, or the time is over. */
-function* gather(query: Scan, wish: Wish, directory: Directory, reach: Reach): Procedure<{ readonly parts: readonly Part[]; readonly failure: Failed | null; readonly silent: readonly number[] }> {
+function* gather(query: ScanQuery, wish: Wish, directory: Directory, reach: Reach): Procedure<{ readonly parts: readonly Part[]; readonly failure: Failed | null; readonly silent: readonly number[] }> {
   const missing = new Set(Array.from({ length: SLOTS }, (_, slot) => slot))
   const parts: Part[] = []
   const awaited: Awaited = new Map()
@@ -99,7 +99,7 @@ function* gather(query: Scan, wish: Wish, directory: Directory, reach: Reach): P
   }
 }
 
-export function* scanAll(query: Scan, wish: Wish, directory: Directory, reach: Reach): Procedure<Routed> {
+export function* scanAll(query: ScanQuery, wish: Wish, directory: Directory, reach: Reach): Procedure<Routed> {
   for (let { from } = query; ;) {
     const { parts, failure, silent } = yield* gather({ ...query, from }, wish, directory, reach)
     const { pairs, until } = merged(parts)

@@ -2,9 +2,9 @@
 /** A fault to add to one group of a sharded cluster at this moment. */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { GitFork } from 'lucide-vue-next'
 import type { ShardFilm, ShardFork } from '../../../../theory/shards/types'
-import { Button, Field, NumberInput, Select } from '../../ui'
+import { Field, Select } from '../../ui'
+import ForkForm from '../../composables/simulation/ForkForm.vue'
 import { useWords } from './words'
 
 const props = defineProps<{ film: ShardFilm; nowMs: number }>()
@@ -27,17 +27,8 @@ function inject(): void {
 </script>
 
 <template>
-  <div class="tools">
+  <ForkForm v-model="lastsSeconds" :seconds-max="10" :disabled="disabled" :hint="isOver ? t('simulator.fork.over') : say(disabled ? 'groupsStart' : 'groupForkHint')" @inject="inject">
     <Field :label="t('simulator.fork.fault')"><Select v-model="who" :options="(['leader', 'majority', 'all'] as const).map((value) => ({ value, text: say(`${value}Fault`) }))" :disabled="disabled" /></Field>
     <Field :label="say('group')"><Select v-model="group" :options="ids.map((value) => ({ value, text: value }))" :disabled="disabled" /></Field>
-    <Field class="lasts" :label="t('simulator.fork.lasts')"><NumberInput v-model="lastsSeconds" :min="0.1" :max="10" :step="1" unit="s" :disabled="disabled" /></Field>
-    <Button :disabled="disabled" @press="inject"><template #icon><GitFork :size="14" aria-hidden="true" /></template>{{ t('simulator.fork.inject') }}</Button>
-  </div>
-  <p class="hint">{{ isOver ? t('simulator.fork.over') : say(disabled ? 'groupsStart' : 'groupForkHint') }}</p>
+  </ForkForm>
 </template>
-
-<style scoped>
-.tools { display: flex; flex-wrap: wrap; gap: var(--space-2) var(--space-4); align-items: end; }
-.lasts { width: 120px; }
-.hint { margin-top: var(--space-2); font-size: var(--text-s); color: var(--text-3); }
-</style>
