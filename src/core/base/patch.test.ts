@@ -27,5 +27,6 @@ describe('patches', () => {
   test('bear keys that mean something to JavaScript', () => {
     const after = JSON.parse('{"__proto__":{"x":1},"constructor":2}') as unknown
     expect(toJson(applyPatch({}, fromJson(toJson(diff({}, after))) as Patch))).toBe(toJson(after))
+    expect(toJson(applyPatch(after, diff(after, {}) ?? {}))).toBe('{}')
   })
 })

@@ -45,7 +45,8 @@ function diffKeys(before: Plain, after: Plain): Patch | undefined {
     if (inner !== undefined) assign((patch ??= {}), key, inner)
   }
   const keys = Object.keys(before)
-  if (keys.length > shared) for (const key of keys) if (before[key] !== undefined && after[key] === undefined) assign((patch ??= {}), key, null)
+  if (keys.length === shared) return patch
+  for (const key of keys) if (before[key] !== undefined && (after[key] === undefined || !Object.hasOwn(after, key))) assign((patch ??= {}), key, null)
   return patch
 }
 
