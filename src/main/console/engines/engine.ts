@@ -32,7 +32,7 @@ export interface Answer {
   readonly label?: string
   /** `members` are only those that it could name so far. Nobody is dropped on that word. */
   readonly namesSome?: true
-  /** `members` were read in an earlier round. The member is asked again at once if another member names other members. */
+  /** `members` were read in an earlier round. The member is asked again at once, with a new `known`, unless another member has just read the same. */
   readonly repeatsMembers?: true
   /** If the engine has no id for a cluster. Left out while the member cannot tell what it holds. */
   readonly trail?: Trail
@@ -53,7 +53,7 @@ export interface Access {
 
 /** A connection to one member, at its own endpoint. */
 export interface Member {
-  /** Never throws. `known` are the members so far, each with every address at which it was found. It is the same array until a member's list changes. */
+  /** Never throws. `known` are the members so far, each with every address at which it was found. It is a new array whenever a member should read its list again. */
   ask(timeoutMs: number, known: readonly KnownMember[]): Promise<AskOutcome>
   close(): void
 }

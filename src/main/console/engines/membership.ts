@@ -107,7 +107,7 @@ export function expectedOf(membership: Membership, forgetsMembers = false): read
 }
 
 type List = Membership['lists'][string]
-const listKey = (list: List): string => list.map((each) => `${each.id}${each.voter ? '' : '*'}`).sort().join(' ')
+export const listKey = (list: List): string => list.map((each) => `${each.id}${each.voter ? '' : '*'}`).sort().join(' ')
 
 /** The member list that a majority of its own voters tell; null if there is none. */
 function confirmedList(lists: Membership['lists']): List | null {

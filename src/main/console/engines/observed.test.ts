@@ -43,16 +43,33 @@ test('a member under a second address is one member', async () => {
   expect(seen()).toEqual({ a: 'ok' })
 })
 
-test('once a member names a new one, those that repeated an old list are asked again in the same round', async () => {
-  const answers: Record<string, Answer> = { 'a:1': says('a', { members: ['a', 'b', 'c'].map(member) }), 'b:1': says('b', { repeatsMembers: true }), 'c:1': says('c') }
+test('a member that repeats an old list is asked again in the same round, unless another member has just read the same list', async () => {
+  const [two, three] = [['a', 'b'].map(member), ['a', 'b', 'c'].map(member)]
+  const answers: Record<string, Answer> = { 'a:1': says('a', { members: two }), 'b:1': says('b', { members: two, repeatsMembers: true }) }
+  const { cluster, asked } = clusterOf(['a:1'], answers)
+  const timesAskedB = async (): Promise<number> => {
+    asked.length = 0
+    await cluster.observeAll()
+    return asked.filter((endpoint) => endpoint === 'b:1').length
+  }
+  await cluster.discover()
+  expect(await timesAskedB()).toBe(1)
+  answers['a:1'] = says('a', { members: three })
+  // The second time it still lags, as a member does that was cut off from its leader.
+  expect([await timesAskedB(), await timesAskedB()]).toEqual([2, 2])
+  delete answers['a:1']
+  expect(await timesAskedB()).toBe(2)
+})
+
+test('a cluster that is detached in the middle of a round asks nobody again', async () => {
+  const answers = { 'a:1': says('a', { repeatsMembers: true }) }
   const { cluster, asked } = clusterOf(['a:1'], answers)
   await cluster.discover()
   asked.length = 0
-  await cluster.observeAll()
-  expect(asked.splice(0)).toEqual(['a:1', 'b:1', 'c:1'])
-  answers['a:1'] = says('a', { members: ['a', 'b', 'c', 'd'].map(member) })
-  await cluster.observeAll()
-  expect(asked).toEqual(['a:1', 'b:1', 'c:1', 'b:1'])
+  const round = cluster.observeAll()
+  cluster.close()
+  await round
+  expect(asked).toHaveLength(1)
 })
 
 test('an address of the user that never answers is shown as a member', async () => {

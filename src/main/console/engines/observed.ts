@@ -5,7 +5,7 @@ import { silentObservation, type ClusterMoment, type ExpectedMember, type NodeOb
 import { isDialable } from './admitted'
 import type { About, Answer, AskOutcome, Engine, Member } from './engine'
 import { DISCOVERY_ROUNDS_MAX, HINT_RETRY_MS, MEMBERS_MAX, OBSERVE_TIMEOUT_MS } from './limits'
-import { afterAnswer, afterEntrance, canonical, endpointId, expectedOf, knownIn, memberAt, newMembership, targetsOf, without, type Heard, type Membership, type Place } from './membership'
+import { afterAnswer, afterEntrance, canonical, endpointId, expectedOf, knownIn, listKey, memberAt, newMembership, targetsOf, without, type Heard, type Membership, type Place } from './membership'
 import type { TlsMaterial } from './pem'
 import type { Tunnels } from './ports'
 import { connectMember } from './through'
@@ -88,9 +88,7 @@ export class ObservedCluster {
     this.#forgetUnused(targets)
     const { known } = this.#roll
     const told = await Promise.all(targets.map((target) => this.#observe(target)))
-    // An old list beside a new one would look like members that disagree.
-    const outdated = known === this.#roll.known ? [] : this.#roll.targets.filter(({ nodeId }) => this.#named.get(nodeId)?.repeatsMembers && this.#latest.get(nodeId)?.reachability === 'ok')
-    told.push(...await Promise.all(outdated.map((target) => this.#observe(target))))
+    told.push(...await Promise.all(this.#doubted(known).map((target) => this.#observe(target))))
     const byNode = new Map(told.map((observation) => [observation.nodeId, observation]))
     const observations = this.expected.map((member) => byNode.get(member.id)).filter((each) => each !== undefined)
     const answering = observations.filter(({ reachability }) => reachability === 'ok')
@@ -122,6 +120,20 @@ export class ObservedCluster {
     this.#closed = true
     for (const member of this.#members.values()) member.close()
     this.#members.clear()
+  }
+
+  /**
+   * Returns the members that have repeated an old list and must read it again. A repeated list counts only beside an equal one that was just read:
+   * else a change would go unseen, or look like members that disagree.
+   */
+  #doubted(knownBefore: Roll['known']): readonly Place[] {
+    const answering = this.#roll.targets.filter(({ nodeId }) => this.#latest.get(nodeId)?.reachability === 'ok' && this.#named.get(nodeId)?.members)
+    const repeating = answering.filter(({ nodeId }) => this.#named.get(nodeId)?.repeatsMembers)
+    if (this.#closed || repeating.length === 0) return []
+    const lists = new Set(answering.map(({ nodeId }) => listKey(this.#named.get(nodeId)?.members ?? [])))
+    if (knownBefore === this.#roll.known && lists.size === 1 && repeating.length < answering.length) return []
+    this.#roll = { ...this.#roll, known: [...this.#roll.known] }
+    return repeating
   }
 
   #dueHints(): Place[] {

@@ -82,8 +82,7 @@ export class EtcdMemberConnection implements Member {
     this.#timeoutsInARow = 0
     const { leader, header, raftTerm } = status.value
     const follows = leader !== NO_LEADER && leader !== header.member_id
-    // The leader's list is read in each round. Once that changes, so does `known`.
-    const repeated = !this.#areMembersDue(known, header.member_id, raftTerm) && follows ? this.#members : null
+    const repeated = !this.#areMembersDue(known, header.member_id, leader, raftTerm) && follows ? this.#members : null
     const [members, page] = await Promise.all([repeated ?? this.#listMembers(deadlineMs), follows ? null : this.#progress.read('/debug/vars', deadlineMs - Date.now())])
     const raft = parseDebugVars(page?.text ?? '')
     this.#diagnosis = null

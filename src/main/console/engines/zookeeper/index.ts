@@ -46,7 +46,6 @@ class ServerSession implements Session {
     if (isRefused(srvr)) throw new TroubleError(noRights(endpoint, 'the word srvr', '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg'))
     const status = statusOf(srvr)
     if (TOO_OLD.test(status.version)) throw new TroubleError(tooOld(endpoint, ZOOKEEPER, status.version, '3.5'))
-    // The leader's configuration is read in each round. Once its members change, so does `known`.
     const repeated = !this.#isConfigurationDue(known, status.mode, status.epoch) && status.mode !== 'leader' ? before : null
     const [configuration] = await Promise.all([status.mode === 'standalone' ? null : repeated ?? this.#configuration(), this.#monitor(status)])
     if (configuration === 'not-serving') return notServing(asked)
