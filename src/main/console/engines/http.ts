@@ -31,6 +31,13 @@ export interface PageOptions {
 
 /** A slow page delays no other, as long as fewer than this many are read at once. */
 const CONNECTIONS_MAX = 4
+const CHUNK_BYTES = { min: 1_024, max: 1024 * 1024 } as const
+
+/** gzip ends with the size of what it holds. With room for all of that, zlib need not join pieces. */
+function unpacked(body: Buffer, bytesMax: number): Buffer {
+  const toldBytes = body.length < 4 ? 0 : body.readUInt32LE(body.length - 4)
+  return gunzipSync(body, { maxOutputLength: bytesMax, chunkSize: Math.min(CHUNK_BYTES.max, toldBytes + CHUNK_BYTES.min) })
+}
 
 export class PageReader {
   readonly #endpoint: string
@@ -53,10 +60,10 @@ export class PageReader {
   async get(path: string, timeoutMs: number, question?: { readonly body: string; readonly headers: Readonly<Record<string, string>> }): Promise<Page> {
     const { auth, token, bytesMax = ANSWER_BYTES_MAX } = this.#options
     const options = {
-      agent: this.#agent, socketPath: this.#socketPath, method: question ? 'POST' : 'GET',
+      ...splitEndpoint(this.#endpoint), path, agent: this.#agent, socketPath: this.#socketPath, method: question ? 'POST' : 'GET',
       headers: { 'accept-encoding': 'gzip', ...(token !== undefined && { authorization: `Bearer ${token}` }), ...question?.headers }, ...(auth && { auth: `${auth.user}:${auth.password}` }),
     }
-    const request = (this.#isSecure ? httpsRequest : httpRequest)(`${this.#isSecure ? 'https' : 'http'}://${this.#endpoint}${path}`, options)
+    const request = (this.#isSecure ? httpsRequest : httpRequest)(options)
     let timer: NodeJS.Timeout | undefined
     const whole = new Promise<Omit<Page, 'text'> & { readonly body: Buffer; readonly isPacked: boolean }>((resolve, reject) => {
       const stop = (error: Error): void => {
@@ -85,7 +92,7 @@ export class PageReader {
       }
     })
     const { body, isPacked, ...head } = await whole.finally(() => { clearTimeout(timer) })
-    return { ...head, text: (isPacked ? gunzipSync(body, { maxOutputLength: bytesMax }) : body).toString('utf8') }
+    return { ...head, text: (isPacked ? unpacked(body, bytesMax) : body).toString('utf8') }
   }
 
   /** The same for a page that one can do without: null if it did not come, for whatever reason. */

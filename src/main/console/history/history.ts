@@ -3,7 +3,7 @@ import { CONSOLE_SENTENCES } from '../../../contract/console-sentences'
 import { statSync } from 'node:fs'
 import type { AlertState } from '../../../contract/health'
 import type { EventFilter, HistoryExtent, RecordedEvent, SeriesPoints } from '../../../contract/history'
-import { ok, type Result } from '../../../core/base'
+import { diff, ok, type Result } from '../../../core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
 import { say, samplesOf, type Sample, type Sentence } from '../../../core/observe'
 import { Crowds, narrowed, unfolded } from './crowd'
@@ -56,7 +56,7 @@ export class History {
   private readonly keeper: Keeper
   private readonly statusListeners = new Set<() => void>()
   private readonly eventListeners = new Set<(event: RecordedEvent) => void>()
-  private readonly expected = new Map<string, string>()
+  private readonly expected = new Map<string, readonly ExpectedMember[]>()
   private readonly crowds = new Map<string, Crowds>()
   private readonly timer: NodeJS.Timeout | null
   private lastEventId = 0
@@ -135,9 +135,8 @@ export class History {
 
   /** Keeps whom the cluster is expected to have from now on; cheap when nothing changed. */
   recordExpected(clusterId: string, atMs: number, expected: readonly ExpectedMember[]): void {
-    const text = documentText(expected)
-    if (this.expected.get(clusterId) === text) return
-    this.expected.set(clusterId, text)
+    if (diff(this.expected.get(clusterId), expected) === undefined) return
+    this.expected.set(clusterId, expected)
     this.keeper.durably((stores) => stores.observations.recordExpected(clusterId, atMs, expected))
   }
 

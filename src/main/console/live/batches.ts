@@ -21,11 +21,14 @@ export class Batches<Item> {
     this.#onDue = onDue
   }
 
-  add(item: Item): void {
-    if (this.has(item)) return
-    if (this.#open !== null && Math.abs(this.#nowMs() - this.#open.sinceMs) < OPEN_MS) this.#open.timer.refresh()
-    else this.#open = this.#begin()
-    this.#waiting.set(item, this.#open)
+  /** If the news is urgent, no later cluster joins the batch, and so none delays it. */
+  add(item: Item, isUrgent = false): void {
+    if (!this.has(item)) {
+      if (this.#open !== null && Math.abs(this.#nowMs() - this.#open.sinceMs) < OPEN_MS) this.#open.timer.refresh()
+      else this.#open = this.#begin()
+      this.#waiting.set(item, this.#open)
+    }
+    if (isUrgent && this.#waiting.get(item) === this.#open) this.#open = null
   }
 
   has(item: Item): boolean {

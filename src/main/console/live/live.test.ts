@@ -56,6 +56,16 @@ describe('live', () => {
     expect([...new Set(toldAfterMs)]).toEqual([140, 250, 330])
   })
 
+  it('lets a new leader wait for no other cluster', () => {
+    round('n1', 1n)
+    live.observed(says('n1', 'n2', 2n))
+    for (let i = 0; i < 4; i++) {
+      live.observed({ ...says('n1', 'n1', 1n), clusterId: `c${i}` })
+      vi.advanceTimersByTime(10)
+    }
+    expect(settled.map(({ moment }) => moment.clusterId)).toEqual(['c', 'c'])
+  })
+
   it('tells who watches the whole view once, then what changed', () => {
     round('n1', 1n)
     const changes: ViewChange[] = []

@@ -1,6 +1,7 @@
 import { AGENT_LIMITS } from '../../../contract/agent'
 import { viewChanges, type ClusterView, type ViewChange } from '../../../contract/clusters'
 import type { WholeMoment } from '../../../contract/groups'
+import { diff } from '../../../core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
 import {
   applyChange, derive, eventsBetween, NOTHING_EARLIER, remember, withPlannedChange, withShownGroups,
@@ -110,6 +111,12 @@ function expectMembers(entry: Entry, zones: ReadonlyMap<string, string> | undefi
   entry.moment = { ...entry.moment, expected, observations: entry.moment.observations.filter((each) => each.reachability === 'ok' || ids.has(each.nodeId)) }
 }
 
+/** A member has begun or ceased to answer, or follows another leader. */
+function isTurn({ observations }: ClusterMoment, { nodeId, reachability, groups }: NodeObservation): boolean {
+  const before = observations.find((each) => each.nodeId === nodeId)
+  return before !== undefined && (before.reachability !== reachability || diff(before.groups[0]?.leaderId, groups[0]?.leaderId) !== undefined)
+}
+
 function hear(entry: Entry, observation: NodeObservation): void {
   entry.moment = applyChange(entry.moment, observation)
   entry.pending.push(observation)
@@ -146,9 +153,9 @@ export function createLive(options: LiveOptions) {
     options.onSettled(settled)
   }
   const batches = new Batches(options.nowMs, tell)
-  const soon = (entry: Entry): void => {
+  const soon = (entry: Entry, isUrgent = false): void => {
     entry.changed = true
-    batches.add(entry)
+    batches.add(entry, isUrgent)
   }
 
   return {
@@ -156,8 +163,8 @@ export function createLive(options: LiveOptions) {
       // That a member was not heard in time says nothing where it is the console that did not listen.
       if (closed || (observation.reachability === 'timeout' && options.delayMs() >= AGENT_LIMITS.observeTimeoutMs)) return
       const entry = entryOf(observation.clusterId)
+      soon(entry, isTurn(entry.moment, observation))
       hear(entry, observation)
-      soon(entry)
     },
     /** Without `members`: the same members, whose zones have changed. */
     expected: (clusterId: string, members?: readonly ExpectedMember[]): void => {
