@@ -47,6 +47,10 @@ export const amountOf = (text = ''): Measured<number> => (COUNTER.test(text) ? N
 export const addressOf = (host = '', port = ''): string | null =>
   (/^[\w.:-]{1,253}$/.test(host) && /^[1-9]\d{0,4}$/.test(port) && Number(port) < 2 ** 16 ? endpointAt(host, port) : null)
 
+/** The values of the fields whose name is `stem` and a number, such as slave0. */
+export const numbered = (fields: Fields, stem: string): string[] =>
+  [...fields.keys()].filter((name) => name.startsWith(stem) && COUNTER.test(name.slice(stem.length))).map((name) => fields.get(name) ?? '')
+
 /** Those of `names` that are there, for `extras`. */
 export const picked = (fields: Fields, names: readonly string[]): Record<string, string> =>
   Object.fromEntries(names.filter((name) => fields.has(name)).map((name) => [name, fields.get(name) ?? '']))

@@ -5,7 +5,7 @@ import { MEMBERS_MAX } from '../limits'
 import { memberAt, type KnownMember } from '../membership'
 import { clockOffsetMs, lagWith, logWith, NOT_REPORTED, saidWith, type Timed } from '../said'
 import type { Trail } from '../went-back'
-import { addressOf, amountOf, counterOf, fieldsOf, ID, picked, required, type Fields } from './fields'
+import { addressOf, amountOf, counterOf, fieldsOf, ID, numbered, picked, required, type Fields } from './fields'
 
 /** What every answer is made from. */
 export interface Asked {
@@ -73,7 +73,7 @@ function positionOf(info: Fields, offset: string | undefined): Measured<Position
 
 /** The replicas that a server feeds. Tools that only copy its data tell no port, and are left out. */
 export function replicasOf(info: Fields): { readonly address: string; readonly fields: Fields }[] {
-  return [...info].filter(([name]) => /^slave\d+$/.test(name)).slice(0, MEMBERS_MAX).flatMap(([, text]) => {
+  return numbered(info, 'slave').slice(0, MEMBERS_MAX).flatMap((text) => {
     const fields = fieldsOf(text, ',', '=')
     const address = addressOf(fields.get('ip'), fields.get('port'))
     return address === null ? [] : [{ address, fields }]
@@ -109,9 +109,8 @@ function waitsFor({ info, replicasToWrite }: Asked, peers: readonly PeerObservat
 export function trailOf(info: Fields): { readonly trail?: Trail } {
   if (['loading', 'async_loading', 'master_sync_in_progress'].some((name) => info.get(name) === '1')) return {}
   let keys = 0n
-  for (const name of info.keys()) {
-    if (!name.startsWith('db')) continue
-    const [, all = 0, expiring = 0] = /^keys=(\d{1,19}),expires=(\d{1,19})/.exec(info.get(name) ?? '') ?? []
+  for (const text of numbered(info, 'db')) {
+    const [, all = 0, expiring = 0] = /^keys=(\d{1,19}),expires=(\d{1,19})/.exec(text) ?? []
     keys += BigInt(all) - BigInt(expiring)
   }
   const id = required(info, 'master_replid', ID)
