@@ -17,7 +17,7 @@ async function beginnings(withinMs: number, jobMs: number): Promise<number[]> {
 
 test('quick jobs follow each other at once, with a rest after each group', async () => {
   const began = await beginnings(5_000, 2)
-  expect([began[0], began[1], began[9], began[10], began[99]]).toEqual([0, 2, 18, 150, 1_368])
+  expect([began[0], began[1], began[9], began[10], began[99]]).toEqual([0, 2, 18, 400, 3_618])
 })
 
 test.each([5_000, 500, 50, 0])('jobs that hang keep no other from beginning within %i ms', async (withinMs) => {

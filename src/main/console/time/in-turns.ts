@@ -6,7 +6,7 @@ import { orAfter } from './or-after'
 
 const GROUP_JOBS_MAX = 10
 /** From the start of one group to the start of the next. */
-const GROUP_EVERY_MS_MAX = 150
+const GROUP_EVERY_MS_MAX = 400
 
 /** Each job has begun after `withinMs` at the latest: one that is slow holds up the next for its share of the time only. `run` must not reject. */
 export function inTurns<Job>(jobs: readonly Job[], withinMs: number, run: (job: Job) => Promise<unknown>): void {
