@@ -73,5 +73,6 @@ export const REGRESSIONS: readonly Regression[] = [
   { protocol: 'pbft', seed: 123, profile: 'transfers', story: OUTRUN },
   { protocol: 'pbft', seed: 123, profile: 'timeouts', story: FLOODED },
   { protocol: 'pbft', seed: 626, profile: 'timeouts', story: TIMEOUT_RESET },
+  { protocol: 'pbft', seed: 3240, profile: 'timeouts', story: 'a bare quorum restarts with a full window, and no replica counts its own checkpoint any more' },
   { protocol: 'pbft', seed: 906, profile: 'timeouts', story: TIMEOUT_RESET },
 ]

@@ -39,6 +39,12 @@ export function announceCheckpoint(state: PbftState, index: number): void {
   count(state, state.me, checkpoint)
 }
 
+/** After a restart. Without its own word, a bare quorum would never make that checkpoint stable. The others ask for it with their statuses. */
+export function countOwnCheckpoint(state: PbftState): void {
+  const checkpoint = ownCheckpoint(state, state.durableSnapshot)
+  if (checkpoint !== null) count(state, state.me, checkpoint)
+}
+
 /** Signed; null where this replica has none on its disk at `index`, or it is no sequence number of checkpoints. */
 export function ownCheckpoint(state: PbftState, index: number): Checkpoint | null {
   if (index > state.durableSnapshot) return null

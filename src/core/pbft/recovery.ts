@@ -1,7 +1,7 @@
 /** A replica as its disk has it: what it said before a crash it stands by, and it goes on from there. */
 import { assert, fail, ok, toHex, type Result } from '../base'
 import type { MachineConfig, MachineRecovery, RecordLocation, RecoveredRecord, SnapshotHead } from '../machine'
-import { adoptMeta } from './checkpoints'
+import { adoptMeta, countOwnCheckpoint } from './checkpoints'
 import { decodeFrame } from './codec'
 import { advanceCommitted } from './execution'
 import { isSame } from './group'
@@ -71,6 +71,7 @@ export class PbftRecovery implements MachineRecovery<PbftMachine> {
     state.out = new Outputs()
     // But this: from now on the log is not empty.
     if (isBegun) state.out.record(refillRecord(VIEW_NEVER), 'refill')
+    countOwnCheckpoint(state)
     return ok(new PbftMachine(state, locations))
   }
 }

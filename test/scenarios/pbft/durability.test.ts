@@ -96,3 +96,24 @@ describe('a replica whose disk is still busy, asked by a status', () => {
     expect(['n1', 'n2', 'n3'].map((id) => group.node(id).machine.isInView)).toEqual([true, true, true])
   })
 })
+
+describe('a bare quorum that restarts with a full window', () => {
+  it('counts its own checkpoints, and goes on', () => {
+    group = new PbftGroup()
+    group.node('n3').crash()
+    const commands = Array.from({ length: 8 }, (_, i) => `c${i}`)
+    for (const command of commands) {
+      group.request(command, ['n0'])
+      group.run(1, (packet) => packet.kind === 'checkpoint')
+    }
+    const quorum = ['n0', 'n1', 'n2'].map((id) => group.node(id))
+    for (const node of quorum) {
+      expect([node.state.commands, node.machine.watermarks]).toEqual([commands, { low: 0, high: 8 }])
+      node.crash()
+      node.restart()
+    }
+    group.request('next', ['n0'])
+    group.run(4 * HEARTBEAT_TICKS)
+    for (const node of quorum) expect(node.state.commands).toEqual([...commands, 'next'])
+  })
+})
