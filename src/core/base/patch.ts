@@ -33,21 +33,21 @@ function diffItems(before: readonly unknown[], after: readonly unknown[]): Patch
 
 function diffKeys(before: Plain, after: Plain): Patch | undefined {
   let patch: Record<string, Patch | null> | undefined
-  // Unlike Object.keys, for-in allocates nothing. Plain objects inherit no key that it lists.
-  let unmatched = 0
-  for (const _key in before) unmatched++
-  for (const key in after) {
+  let shared = 0
+  // Not for-in: V8 then compiles this function again and again.
+  for (const key of Object.keys(after)) {
     const value = after[key]
     if (value === undefined) continue
     const known = before[key]
     const isSame = Object.is(known, value)
     const isShared = isSame || (known !== undefined && Object.hasOwn(before, key))
-    if (isShared) unmatched--
+    if (isShared) shared++
     const inner = isSame ? undefined : isShared ? diff(known, value) : ([value] as const)
     if (inner !== undefined) assign((patch ??= {}), key, inner)
   }
-  if (unmatched === 0) return patch
-  for (const key in before) if (before[key] !== undefined && (after[key] === undefined || !Object.hasOwn(after, key))) assign((patch ??= {}), key, null)
+  const keys = Object.keys(before)
+  if (keys.length === shared) return patch
+  for (const key of keys) if (before[key] !== undefined && (after[key] === undefined || !Object.hasOwn(after, key))) assign((patch ??= {}), key, null)
   return patch
 }
 
