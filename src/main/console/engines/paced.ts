@@ -6,7 +6,7 @@ const REST_MS_MAX = 60_000
 /** A reading hangs if it takes this long, and this many times as long as the last one. */
 const HANGS_AFTER = { ms: 10_000, times: 3 } as const
 
-/** A page is read in every so many rounds, and at least once in this time. */
+/** A page is read again after `rounds` rounds or `msMax` milliseconds, whichever comes first. */
 const PACES = {
   figures: { rounds: 4, msMax: 20_000 },
   /** For settings and lists of members, whose changes show in other answers too. */

@@ -112,7 +112,7 @@ function expectMembers(entry: Entry, zones: ReadonlyMap<string, string> | undefi
 }
 
 /** A member has begun or ceased to answer, or follows another leader. */
-function isTurn({ observations }: ClusterMoment, { nodeId, reachability, groups }: NodeObservation): boolean {
+function isUrgentNews({ observations }: ClusterMoment, { nodeId, reachability, groups }: NodeObservation): boolean {
   const before = observations.find((each) => each.nodeId === nodeId)
   return before !== undefined && (before.reachability !== reachability || diff(before.groups[0]?.leaderId, groups[0]?.leaderId) !== undefined)
 }
@@ -163,7 +163,7 @@ export function createLive(options: LiveOptions) {
       // That a member was not heard in time says nothing where it is the console that did not listen.
       if (closed || (observation.reachability === 'timeout' && options.delayMs() >= AGENT_LIMITS.observeTimeoutMs)) return
       const entry = entryOf(observation.clusterId)
-      soon(entry, isTurn(entry.moment, observation))
+      soon(entry, isUrgentNews(entry.moment, observation))
       hear(entry, observation)
     },
     /** Without `members`: the same members, whose zones have changed. */
