@@ -100,6 +100,7 @@ export const CONSOLE_SENTENCES = {
   'incident.gone': '{names} stopped answering.',
   'incident.repeats': 'It happened {count} times.',
   'incident.outage': 'Writes stopped.',
+  'incident.outage.groups': 'Writes stopped in {groups}.',
   'incident.found-leaderless': 'The cluster was found without a leader.',
   'incident.found-leaderless.primary': 'The cluster was found without a primary.',
   'incident.left-out': '{names} seems cut off: it answers, but does not hear the leader. | {names} seem cut off: they answer, but do not hear the leader.',

@@ -21,7 +21,7 @@ export interface IncidentCost {
   readonly leaderlessMs: number
   /** Null if somebody leads now. */
   readonly leaderlessSinceMs: number | null
-  /** The cluster elects nobody: the two times above are times without writes. */
+  /** The cluster elects nobody, or its primary stayed: the two times above are times without writes. */
   readonly hasNoElections?: true
   /** The member that leads is called the primary. */
   readonly hasPrimary?: true

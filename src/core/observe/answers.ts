@@ -130,7 +130,6 @@ function whatIsWrong(findings: Findings): Sentence[] {
   if (isUnrecorded(survey)) return [about('margin.unrecorded', silentIn(survey))]
   const trouble = findings.state === 'at-risk' ? troubleOf(findings) : null
   const issue = worstIssue(findings)
-  if (issue?.code === 'two-primaries') return [issue.sentence]
   const isNews = issue !== undefined && (trouble === null || issue.code === 'standby-astray' || (issue.severity === 'critical' && !TOLD_AS_TROUBLE.includes(issue.code)))
   return [
     ...(isNews ? [issue.sentence] : []),
@@ -143,10 +142,18 @@ function whatIsWrong(findings: Findings): Sentence[] {
   ]
 }
 
+/** Null unless several members take writes apart from each other. That says more than whether writes go on. */
+export function splitBrain({ issues }: Findings): Sentence | null {
+  const issue = issues.find(({ code }) => code === 'two-primaries')
+  return issue === undefined ? null : inOrder(sentence('writes.split'), issue.sentence)
+}
+
 function withQuorum(findings: Findings, beginnings: Beginnings): Sentence {
   const { survey, margin } = findings
   const most = margin.voters - margin.needed
   if (margin.faulty > most) return about('state.overrun', accusedIn(survey), { most })
+  const split = splitBrain(findings)
+  if (split !== null) return split
   const leads = whoLeads(survey, beginnings)
   const alarm = survey.voices.flatMap(({ answering, observation }) => (answering ? (observation?.alarms ?? []) : [])).find(stopsWrites)
   if (alarm !== undefined) return inOrder(sentence('writes.stopped'), leads, sentence(`writes.alarm.${alarm.code.toLowerCase()}`, { alarm: alarm.code }))
@@ -167,7 +174,7 @@ function withoutQuorum(findings: Findings, { outage }: Beginnings): Sentence {
   const lacksReaders = typeof survey.rule === 'object' && margin.agreeing >= survey.rule.write
   const forMs = survey.nowMs - (outage?.sinceMs ?? survey.nowMs)
   const trouble = troubleOf(findings)
-  return inOrder(
+  return splitBrain(findings) ?? inOrder(
     lacksReaders ? sentence('writes.unread') : forMs > 0 ? sentence('writes.stopped-for', { forMs }) : sentence('writes.stopped'),
     whyStopped(findings),
     ...cutBesides(findings, trouble),
@@ -179,6 +186,8 @@ function notKnown(survey: Survey, margin: QuorumMargin, earlier: Earlier): Sente
   if (margin.answering > 0 && survey.rule === 'primary') return sentence('state.unknown.primary', { answering: margin.answering })
   if (margin.answering > 0) return sentence('state.unknown.partly', { answering: margin.answering, voters: margin.voters })
   if (survey.voices.some(({ observation }) => observation?.lacksSecret)) return sentence('state.unknown.no-secret')
+  const rejecting = survey.voters.filter(({ stale, observation }) => !stale && observation?.reachability === 'auth-failed')
+  if (rejecting.length > 0) return about('state.unknown.rejected', rejecting)
   const answers = [...earlier.answeredAtMs.values()]
   for (const { observation } of survey.voices) if (observation?.reachability === 'ok') answers.push(observation.atMs)
   if (answers.length === 0) {

@@ -13,7 +13,7 @@ import { agreeingIn, marginOf, stateOf } from './margin'
 import { matrixOf } from './matrix'
 import { CONSOLE, servingInWords } from './sentence'
 import { storeOf } from './store'
-import { compareFences, holdersIn, surveyOf, type Reign, type Survey, type Voice } from './survey'
+import { compareFences, holdersIn, isLed, surveyOf, type Reign, type Survey, type Voice } from './survey'
 import type { ClusterState, GroupBrief, GroupDerivation, HealthIssue, LogPositions, Need, Sentence, Thresholds, TopologyLink } from './types'
 
 /** Whose word a reign is: that of its leader if it can be heard, else of a member that agrees. */
@@ -23,18 +23,18 @@ function speakerOf({ byId, nowMs }: Survey, { leaderId, agreeing }: Reign): Pick
 }
 
 function leaderClaim(survey: Survey, state: ClusterState): Claim<string | null> {
-  const { reign, quorum, nowMs } = survey
-  if (quorum && reign !== null) return { value: reign.leaderId, ...speakerOf(survey, reign) }
+  const { reign, nowMs } = survey
+  if (isLed(survey) && reign !== null) return { value: reign.leaderId, ...speakerOf(survey, reign) }
   if (state === 'unknown' || state === 'stopped') return { unknown: 'unreachable', by: CONSOLE, atMs: nowMs }
   return { value: null, by: CONSOLE, atMs: nowMs }
 }
 
 function fenceClaim(survey: Survey): Claim<Fence> {
-  const { reign, quorum, nowMs } = survey
-  if (quorum && reign !== null && !isUnknown(reign.fence)) return { value: reign.fence, ...speakerOf(survey, reign) }
+  const { reign, nowMs } = survey
+  if (isLed(survey) && reign !== null && !isUnknown(reign.fence)) return { value: reign.fence, ...speakerOf(survey, reign) }
   let best: { fence: Fence; voice: Voice } | null = null
   // A standby may still be in the reign of the primary before.
-  for (const voice of quorum && survey.rule === 'primary' ? [] : survey.voices) {
+  for (const voice of isLed(survey) && survey.rule === 'primary' ? [] : survey.voices) {
     const fence = voice.group?.fence
     if (fence === undefined || isUnknown(fence)) continue
     if (best === null || (compareFences(fence, best.fence) ?? 0) > 0) best = { fence, voice }

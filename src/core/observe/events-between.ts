@@ -26,8 +26,13 @@ function unfencedLeader({ before, after, earlier }: Pair): Draft[] {
   return isKnown ? [] : [draft('leader-elected', 'info', sentence(after.rule === 'primary' ? 'event.took-over' : 'event.leader-changed', { leader: nameOf(after, reign.leaderId) }), reign.leaderId)]
 }
 
+/** A primary that learns its fence only after it has taken over is told of once, by `unfencedLeader`. */
+const isOfUnfenced = ({ before, after }: Pair, { kind, nodeId }: Draft): boolean =>
+  kind === 'leader-elected' && [before, after].some(({ rule, reign }) => rule === 'primary' && reign !== null && reign.leaderId === nodeId && isUnknown(reign.fence))
+
 function draftsOfRow({ kind }: GroupRow, pair: Pair): Draft[] {
-  const drafts = [...memberDrafts(pair, 'group'), ...groupDrafts(pair), ...unfencedLeader(pair)].filter((each) => kind !== 'watchers' || OF_WATCHERS.includes(each.kind))
+  const ofGroup = groupDrafts(pair).filter((each) => !isOfUnfenced(pair, each))
+  const drafts = [...memberDrafts(pair, 'group'), ...ofGroup, ...unfencedLeader(pair)].filter((each) => kind !== 'watchers' || OF_WATCHERS.includes(each.kind))
   return drafts.map((each) => (takesWrites(kind) || each.kind !== 'quorum-lost' ? each : { ...each, sentence: servingInWords(kind, marginOf(pair.after, stateOf(pair.after, { everLed: true }))) }))
 }
 

@@ -11,7 +11,7 @@ import { fenceParameters, listed, lossInWords, sentence } from './sentence'
 import { reignKey } from './since'
 import { conflictsIn, tooFewFor } from './store'
 import type { Lineup, Survey } from './survey'
-import { authoritativeMembers, compareFences, fenceLabel, fenceText, isOrdered, leads, mainGroup, nameOf, surveyOf } from './survey'
+import { authoritativeMembers, compareFences, fenceLabel, fenceText, isLed, isOrdered, leads, mainGroup, nameOf, surveyOf } from './survey'
 import type { ClusterEvent, Sentence, Severity, Thresholds } from './types'
 import { whyViewStopped } from './view-words'
 
@@ -86,7 +86,7 @@ function reignEvents({ before, after, earlier }: Pair): Draft[] {
     const key = after.rule === 'primary' ? 'event.new-primary' : after.rule === 'byzantine' ? 'event.primary-named' : 'event.leader-elected'
     drafts.push(draft('leader-elected', 'info', sentence(isOrdered(fence) ? key : 'event.took-over', { leader: nameOf(after, leaderId), ...fenceParameters(fence) }), leaderId))
   }
-  const lost = before.quorum && before.reign !== null && !after.quorum ? before.reign : null
+  const lost = isLed(before) && !isLed(after) ? before.reign : null
   if (lost !== null && lost.leaderId !== null && stateOf(after, NOTHING_EARLIER) !== 'unknown') {
     drafts.unshift(draft('leader-lost', 'warning', sentence(!isUnknown(lost.fence) && isOrdered(lost.fence) ? 'event.leader-lost' : 'event.gave-up', { leader: nameOf(before, lost.leaderId), ...fenceParameters(lost.fence) }), lost.leaderId))
   }

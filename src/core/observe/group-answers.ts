@@ -1,6 +1,6 @@
 /** The one sentence for all groups of a cluster, which calls them by their own noun. */
 import type { GroupKind } from '../observation'
-import { inOrder, sentenceOf, silenceInWords, worstIssue, type Findings } from './answers'
+import { inOrder, sentenceOf, silenceInWords, splitBrain, worstIssue, type Findings } from './answers'
 import { CONDITIONS } from './census'
 import { ABOUT_WRITES } from './derive-group'
 import type { Census, Verdict } from './group-table'
@@ -66,6 +66,8 @@ export function sentenceOfAll(census: Census, worst: Findings, brief: Pick<Group
   if (!members.voices.some(({ answering }) => answering)) return sentenceOf(findings)
   const serving = servingIn(census, writers > 0)
   if (writers === 1) return inOrder(sentenceOf(findings), ...serving, ...silence(silent.filter(({ id }) => !worst.survey.byId.has(id))))
+  const split = splitBrain(findings)
+  if (split !== null) return inOrder(split, ...silence(silent))
   const refusal = findings.issues.find(({ stopsWrites }) => stopsWrites)
   if (refusal !== undefined) return inOrder(sentence('writes.stopped'), refusal.sentence, ...silence(silent))
   const issue = worstIssue(findings)

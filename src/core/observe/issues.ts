@@ -6,7 +6,7 @@ import { smallerMargin, whyWritesWait } from './configuration'
 import { engineIssues } from './engine-issues'
 import { isCutBetween, isCutFromLeader, linkFailed } from './link-issues'
 import { lacksMajority } from './margin'
-import { primaryIssues, whyPrimaryStopped } from './primary'
+import { failoverIn, primaryIssues, whyPrimaryStopped } from './primary'
 import { CONSOLE, lossInWords, sentence } from './sentence'
 import { tooFewFor } from './store'
 import type { Survey, Voice } from './survey'
@@ -36,6 +36,8 @@ const CAUSE_OF: Readonly<Record<Exclude<Reachability, 'ok' | 'damaged'> | 'no-se
 }
 
 function nodeFailed({ survey }: IssueInput): HealthIssue[] {
+  // Without automatic failover, nothing keeps an old primary from taking writes again.
+  const look = survey.rule === 'primary' && failoverIn(survey) !== 'automatic' ? 'advice.check-old-primary' : 'advice.check-node'
   return survey.voices.flatMap((voice) => {
     const why = voice.observation && silenceOf(voice.observation)
     if (voice.stale || why === null || why === 'ok' || why === 'damaged') return []
@@ -44,7 +46,7 @@ function nodeFailed({ survey }: IssueInput): HealthIssue[] {
       clusterId: survey.moment.clusterId, nodeId: voice.id, by: [CONSOLE],
       sentence: sentence('issue.node-failed', { name: voice.name, whyKey: `reachability.${why}` }),
       cause: CAUSE_OF[why],
-      advice: why === 'auth-failed' || why === 'no-secret' ? 'advice.check-credentials' : why === 'tunnel-down' ? 'advice.check-tunnel' : 'advice.check-node',
+      advice: why === 'auth-failed' || why === 'no-secret' ? 'advice.check-credentials' : why === 'tunnel-down' ? 'advice.check-tunnel' : look,
     }]
   })
 }
@@ -114,6 +116,8 @@ function outageOf(survey: Survey, counts: HealthIssue['sentence']['parameters'])
   if (rule === 'primary') return whyPrimaryStopped(survey)
   if (rule === 'last-view') return whyViewStopped(survey)
   if (typeof rule === 'object') return { code: 'quorum-lost', sentence: tooFewFor(survey, rule), cause: 'cause.several-down', advice: 'advice.restore-members' }
+  // Only a member that answers tells by which rule the group decides.
+  if (counts['answering'] === 0) return { code: 'quorum-lost', sentence: sentence('issue.quorum-lost-all', { voters: survey.voters.length }), cause: 'cause.several-down', advice: 'advice.restore-members' }
   return lacksMajority(survey)
     ? { code: 'quorum-lost', sentence: withNeeded('issue.quorum-lost', counts), cause: 'cause.majority-down', advice: 'advice.restore-majority' }
     : { code: 'no-leader', sentence: sentence('issue.no-leader', counts), cause: 'cause.election-not-won', advice: 'advice.check-links' }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { unknown, type GroupObservation, type NodeObservation, type PeerObservation, type Reading } from '../observation'
 import { answered, expecting, momentOf, NOW, peer, silent } from './cluster.fixture'
-import { DEFAULT_THRESHOLDS, derive, say, type Thresholds } from './index'
+import { DEFAULT_THRESHOLDS, derive, eventsBetween, say, type Thresholds } from './index'
 
 function member(id: string, follows: string | null, timeline = 2, more: Partial<GroupObservation> = {}): NodeObservation {
   const said = answered(id, { rule: 'primary', role: follows === id ? 'primary' : 'standby', leader: follows, fence: { kind: 'pg-timeline', value: BigInt(timeline) } })
@@ -31,15 +31,30 @@ test('without its primary nothing is written, however many standbys answer', () 
 
 test('synchronous standbys bound the margin, and stop writes when too few can confirm', () => {
   const waiting = (...among: string[]) => member('n1', 'n1', 2, { waitsFor: { count: 1, among } })
-  expect(seen([waiting('n2'), member('n2', 'n1'), member('n3', 'n1')]).canLose).toBe(0)
+  expect(seen([waiting('n2'), member('n2', 'n1'), member('n3', 'n1')])).toMatchObject({ canLose: 0, text: expect.stringContaining('2 standbys follow; every commit waits for n2.') as string })
   expect(seen([waiting(), silent('n2'), member('n3', 'n1')])).toMatchObject({
     state: 'no-quorum', codes: ['node-failed', 'quorum-lost'], text: 'Writes have stopped. Every commit of n1 waits for 1 standby, and 0 can confirm. n2 is silent.',
   })
 })
 
+test('a primary whose commits wait is still the primary', () => {
+  const confirmedBy = (...among: string[]) => momentOf([member('n1', 'n1', 2, { waitsFor: { count: 1, among } }), member('n2', 'n1'), member('n3', 'n1')])
+  expect(derive(confirmedBy(), NOW)).toMatchObject({ state: 'no-quorum', leader: { value: 'n1' }, fence: { value: { value: 2n } } })
+  expect(eventsBetween(confirmedBy('n2'), confirmedBy()).map(({ kind }) => kind)).not.toContain('leader-lost')
+})
+
+test('if no member answers, the alert does not guess how many are needed', () => {
+  const { issues } = seen(['n1', 'n2', 'n3'].map((id) => silent(id, 'refused')))
+  expect(issues.filter(({ code }) => code === 'quorum-lost').map(({ sentence }) => say(sentence))).toEqual(['Quorum lost. None of 3 members answers. Writes have stopped.'])
+})
+
+test('members that ask for credentials are not said to have given no answer', () => {
+  expect(seen([silent('n1', 'auth-failed'), silent('n2', 'auth-failed')]).text).toBe('Unknown. n1, n2 ask for valid credentials.')
+})
+
 test('an old primary that takes writes again is named, although a standby still follows it', () => {
   const { text, codes } = seen([member('n1', 'n1', 1), member('n2', 'n2'), member('n3', 'n1', 1)])
-  expect(text).toBe('Writes go on. n2 leads (timeline 2). n1, n2 each take writes as primary. n1 is still in timeline 1, which timeline 2 has replaced.')
+  expect(text).toBe('Split brain. n1, n2 each take writes as primary. n1 is still in timeline 1, which timeline 2 has replaced.')
   expect(codes).toEqual(['two-primaries', 'standby-astray'])
 })
 

@@ -20,8 +20,9 @@ function unasked(survey: Survey): Sentence[] {
 export function standbysInWords(survey: Survey, canLose: number): Sentence[] {
   const [count, failover, others] = [survey.voters.length - 1, failoverIn(survey), unasked(survey)]
   if (count === 0) return others.length > 0 ? others : [sentence('margin.standbys.none')]
+  const awaited = canLose > 0 ? [] : survey.voters.filter(({ id }) => primaryIn(survey)?.group?.waitsFor?.among.includes(id))
   return [
-    sentence(canLose > 0 ? 'margin.standbys.whole' : 'margin.standbys.needed', { count, canLose }),
+    awaited.length > 0 ? about('margin.standbys.awaited', awaited, { count }) : sentence(canLose > 0 ? 'margin.standbys.whole' : 'margin.standbys.needed', { count, canLose }),
     ...(failover === 'automatic' ? [] : [sentence(`margin.failover.${failover}`)]), ...others,
   ]
 }

@@ -300,6 +300,9 @@ function reignOfPrimary(voters: readonly Voice[], byId: Survey['byId']): Reign |
 
 export const primaryIn = ({ reign, byId }: Pick<Survey, 'reign' | 'byId'>): Voice | undefined => byId.get(reign?.leaderId ?? '')
 
+/** A leader needs its quorum. A primary stays the primary while its commits wait for standbys. */
+export const isLed = ({ quorum, rule, reign }: Survey): boolean => quorum || (rule === 'primary' && reign !== null)
+
 function electoratesOf(voters: readonly Voice[], rule: QuorumRule): readonly Electorate[] {
   const halves = voters.some(({ half }) => half !== undefined) ? (['incoming', 'outgoing'] as const) : [null]
   const said = voters.reduce((most, { group }) => Math.max(most, group?.needed ?? 0), 0)
@@ -357,8 +360,8 @@ function surveyed(moment: ClusterMoment, nowMs: number, thresholds: Thresholds, 
   const lineup = configuration && lineupOf(configuration, moment, byId)
   const reign = view !== null ? { leaderId: null, fence: view.fence, agreeing: view.agreeing, denied: false } : lineup !== null ? reignAlong(lineup, able, thresholds.staleAfterMs) : typeof rule === 'object' ? leaderlessReign(able, needed, partition) : rule === 'primary' ? reignOfPrimary(able, byId) : reignOf(able, byId, rule)
   const waitsFor = primaryIn({ reign, byId })?.group?.waitsFor
-  const isLed = reign !== null && !reign.denied && (waitsFor === undefined || waitsFor.among.length >= waitsFor.count)
-  const quorum = isLed && spareAmong(electorates, reign.agreeing) >= 0
+  const commits = reign !== null && !reign.denied && (waitsFor === undefined || waitsFor.among.length >= waitsFor.count)
+  const quorum = commits && spareAmong(electorates, reign.agreeing) >= 0
   const deciding = configurationPart(moment)
   const deciders = deciding && surveyOf(deciding, nowMs, thresholds)
   const counted = lineup === null ? voters : voices.filter(({ voter, expected }) => voter || expected)

@@ -10,7 +10,7 @@ function member(id: string, follows: string | null, writer: number, atMs = NOW):
 
 test('a higher number of the writer makes no primary the later one', () => {
   const { sentence, topology } = derive(momentOf([member('n1', 'n1', 1), member('n2', 'n1', 1), member('n3', 'n3', 3)]), NOW)
-  expect(say(sentence)).toBe('Writes go on. n1 leads (last writer 1). n1, n3 each take writes as primary. Their data drifts apart.')
+  expect(say(sentence)).toBe('Split brain. n1, n3 each take writes as primary. Their data drifts apart.')
   expect(topology.nodes.filter(({ isDeposed }) => isDeposed)).toEqual([])
 })
 

@@ -7,14 +7,17 @@
 import type { IncidentPartKind } from '../../../contract/incidents'
 import type { LoadSample } from '../../../contract/load'
 import { isUnderWay } from '../../../contract/operations'
-import type { ClusterEvent } from '../../../core/observe'
+import { groupsListed, type ClusterEvent } from '../../../core/observe'
 import { disturbs, hasCause, holderOf, isAbout, SHARED, type Holder } from './belonging'
 import { addPart, draftOf, note, words, type Case } from './case'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
-import { outcomeOf, Reigns } from './reigns'
+import { outcomeOf, Reigns, writersIn } from './reigns'
 import { headOf, isCause, PARTITION, rankOf, signsOf, startingIn, widened, type Scene, type Sign } from './signs'
 
 const PART_OF: Partial<Record<ClusterEvent['kind'], IncidentPartKind>> = { 'node-down': 'member', 'node-up': 'member', 'leader-elected': 'election', 'link-down': 'link', 'link-up': 'link' }
+
+/** What the key of an issue ends with, if the issue is about groups that take writes. */
+const OF_WRITERS = '@groups'
 
 const isStopped = ({ lab }: Scene): boolean => lab?.phase === 'stopped' || lab?.phase === 'stopping'
 
@@ -151,7 +154,7 @@ export class Book {
       endVacancy(kept, vacancy.filled.atMs)
       const [{ by }, afterMs] = [vacancy.filled, Math.round(vacancy.filled.atMs - sinceMs)]
       // A member that returns may force an election that changes nothing.
-      if (kept.outcome === null || by.leaderId !== vacancy.from?.leaderId || afterMs >= LIMITS.needMs) kept.outcome = outcomeOf(scene, vacancy.from, by, afterMs)
+      if (kept.outcome === null || by.leaderId !== vacancy.from?.leaderId || afterMs >= LIMITS.needMs) kept.outcome = outcomeOf(scene, vacancy, by, afterMs)
     }
     // It is over, and stays only to wait for its cause.
     holder.signs.splice(-1, 1, { ...sign, isPresent: false, isSure: sign.isSure || (!vacancy.isPlanned && kept.counts.election > 1) })
@@ -179,9 +182,10 @@ export class Book {
     }
     if (isStruck) kept.causeAtMs = Math.max(atMs, kept.sinceMs + 1)
     if (kept.isDraft && kept.head.family !== 'planned') kept.isDraft = kept.times < LIMITS.flapsSure && !signs.some((sign) => sign.isSure && (sign.isPresent || !sign.alert))
-    if (scene.derivation.configuration ?? scene.derivation.store ?? scene.moment.observations.some(({ groups }) => groups[0]?.rule === 'last-view')) kept.cost.hasNoElections = true
+    if (waitsWithoutElection(scene)) kept.cost.hasNoElections = true
     if (scene.derivation.rule === 'primary') kept.cost.hasPrimary = true
     keepTrue(holder)
+    noteStoppedGroups(holder, scene)
     if (signs.some(({ isPresent }) => isPresent) || (!kept.isDraft && isHidden(kept, scene))) return void (kept.wellSinceMs = null)
     if (kept.wellSinceMs === null) kept.isCutShort = isStopped(scene)
     kept.wellSinceMs ??= atMs
@@ -206,6 +210,20 @@ export class Book {
   }
 }
 
+/** Nobody is ever elected in the cluster, or its writes have stopped under a primary that stays. */
+const waitsWithoutElection = ({ moment, derivation: { configuration, store, state, leader } }: Scene): boolean =>
+  (configuration ?? store) !== undefined || moment.observations.some(({ groups }) => groups[0]?.rule === 'last-view') || (state === 'no-quorum' && 'value' in leader && leader.value !== null)
+
+const outageIn = (signs: readonly Sign[]): Sign | undefined => signs.find(({ alert, isPresent }) => isPresent && (alert?.code === 'quorum-lost' || alert?.code === 'no-leader'))
+
+/** `Reigns` follows one group. Of several, the alert tells in which writes have stopped. */
+function noteStoppedGroups({ kept, signs }: Holder, { derivation }: Scene): void {
+  if (writersIn(derivation) < 2 || !isCause(kept.head)) return
+  const outage = outageIn(signs.filter(({ key, isSure }) => isSure && key.endsWith(OF_WRITERS)))
+  const groups = derivation.issues.find(({ key }) => key === outage?.key)?.groups
+  if (groups !== undefined) kept.outcome = words('incident.outage.groups', { groups: groupsListed(groups.worst, groups.count) })
+}
+
 function endVacancy({ cost }: Case, atMs: number): void {
   cost.leaderlessMs += Math.max(0, Math.round(atMs - (cost.leaderlessSinceMs ?? atMs)))
   cost.leaderlessSinceMs = null
@@ -228,6 +246,8 @@ function keepTrue({ kept, signs }: Holder): void {
   const worst = present.find(({ alert, faultId }) => faultId !== undefined || alert?.severity === 'critical') ?? present[0]
   if (worst === undefined) return
   if (head.family === 'lie') head.advice = worst.advice
+  // Whether a member of such a cluster may simply be started again depends on who is primary by now.
+  if (kept.cost.hasPrimary && head.family === 'member' && head.nodeIds.length === 1 && kept.faultIds.length === 0) head.advice = (outageIn(signs) ?? worst).advice
   const isSame = worst.sentence.key === head.sentence.key && worst.sentence.parameters['name'] === head.sentence.parameters['name']
   if (SHARED.includes(head.family) && worst.cause === head.cause && !isSame) head.sentence = worst.sentence
 }

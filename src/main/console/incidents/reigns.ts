@@ -24,6 +24,8 @@ export interface Vacancy {
   filled: { readonly by: Reign; readonly atMs: number } | null
   /** The user asked for it, or for what led to it. */
   isPlanned: boolean
+  /** The primary stayed, and its commits waited for standbys. */
+  isWait: boolean
 }
 
 function reignIn({ derivation: { leader, fence, store, margin } }: Scene): Reign | null {
@@ -45,6 +47,9 @@ function lastHeard({ moment, derivation: { atMs } }: Scene, nodeId: string | nul
 const isAppointed = ({ fenceKey }: Reign): boolean => fenceKey === 'fence.configuration'
 const isSame = (one: Reign | null, other: Reign): boolean => one?.leaderId === other.leaderId && (one.fence === other.fence || one.fence === '' || other.fence === '' || isAppointed(other))
 
+/** How many groups take writes. */
+export const writersIn = ({ totals }: Scene['derivation']): number => totals?.kinds.filter(({ kind }) => takesWrites(kind)).reduce((sum, { total }) => sum + total, 0) ?? 1
+
 export class Reigns {
   vacancy: Vacancy | null = null
   private last: Reign | null = null
@@ -56,25 +61,27 @@ export class Reigns {
 
   /** Returns the sign of the vacancy that lasts, or that still waits for its cause. */
   step(scene: Scene, isPlanned: boolean): Sign | null {
-    const { atMs, state, totals } = scene.derivation
+    const { atMs, state } = scene.derivation
     // Of several groups the derivation names the leader of the worst, which may be another group at any time.
-    if (totals !== undefined && totals.kinds.filter(({ kind }) => takesWrites(kind)).reduce((sum, { total }) => sum + total, 0) !== 1) return null
-    const [before, now] = [this.last, reignIn(scene)]
+    if (writersIn(scene.derivation) !== 1) return null
+    const [before, named] = [this.last, reignIn(scene)]
+    const now = state === 'no-quorum' ? null : named
     this.last = now ?? before
     const hasEnded = now === null ? state === 'no-quorum' : before !== null && !isSame(before, now)
-    if (hasEnded && this.vacancy?.filled !== null) this.vacancy = { from: before, sinceMs: atMs, missedSinceMs: lastHeard(scene, before?.leaderId, now !== null), filled: null, isPlanned }
+    if (hasEnded && this.vacancy?.filled !== null) this.vacancy = { from: before, sinceMs: atMs, missedSinceMs: lastHeard(scene, before?.leaderId, now !== null), filled: null, isPlanned, isWait: false }
     const { vacancy } = this
     if (vacancy === null) return null
+    if (vacancy.filled === null) vacancy.isWait = named !== null && (now === null || vacancy.isWait) && (vacancy.from ?? named).leaderId === named.leaderId
     if (now !== null) vacancy.filled ??= { by: now, atMs }
     const { from, sinceMs, filled } = vacancy
     const common = { key: `vacancy:${sinceMs}`, family: 'effect', sinceMs, isPresent: true } as const
     const hasPrimary = scene.derivation.rule === 'primary'
     const why = hasPrimary ? { likelyCause: 'cause.primary-gone', advice: 'advice.promote' } : { likelyCause: 'cause.election-not-won', advice: 'advice.check-links' }
+    const outage = { ...common, cause: 'quorum-lost', nodeIds: [], isSure: false, sentence: words('incident.outage'), likelyCause: 'cause.several-down', advice: 'advice.restore-members' }
+    if (vacancy.isWait) return outage
     if (from === null) return { ...common, cause: 'no-leader', nodeIds: [], isSure: false, sentence: words(hasPrimary ? 'incident.found-leaderless.primary' : 'incident.found-leaderless'), ...why }
     vacancy.isPlanned ||= isPlanned || (filled !== null && filled.by.leaderId !== from.leaderId && filled.by.leaderId === scene.lab?.options.prefer?.[0])
-    if (from.leaderId === null || (isAppointed(from) && (filled === null || isSame(from, filled.by)))) {
-      return { ...common, cause: 'quorum-lost', nodeIds: [], isSure: false, sentence: words('incident.outage'), likelyCause: 'cause.several-down', advice: 'advice.restore-members' }
-    }
+    if (from.leaderId === null || (isAppointed(from) && (filled === null || isSame(from, filled.by)))) return outage
     return {
       ...common, cause: 'stepped-down', nodeIds: isShortOfVoters(scene) ? [] : [from.leaderId],
       isSure: !vacancy.isPlanned && atMs - sinceMs >= INCIDENT_LIMITS.causeWaitMs && (filled === null || !isSame(from, filled.by)),
@@ -87,8 +94,8 @@ export class Reigns {
 const isShortOfVoters = ({ derivation: { margin } }: Scene): boolean => margin.answering < margin.needed
 
 /** `afterMs` is 0 if the console saw no time without a leader. */
-export function outcomeOf(scene: Scene, from: Reign | null, by: Reign, afterMs: number): Sentence {
-  if (by.leaderId === null || (isAppointed(by) && isSame(from, by))) return words('incident.went-on', { afterMs })
+export function outcomeOf(scene: Scene, { from, isWait }: Vacancy, by: Reign, afterMs: number): Sentence {
+  if (isWait || by.leaderId === null || (isAppointed(by) && isSame(from, by))) return words('incident.went-on', { afterMs })
   const parameters = { leader: nameIn(scene, by.leaderId), fenceKey: by.fenceKey, fence: by.fence, afterMs }
   const how = `${by.leaderId === from?.leaderId ? 'led-again' : 'took-over'}${by.fence === '' ? '.unfenced' : ''}` as const
   return words(from !== null && afterMs > 0 ? `incident.${how}.after` : `incident.${how}`, parameters)

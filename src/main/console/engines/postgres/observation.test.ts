@@ -63,7 +63,7 @@ test.each([['p2, p3', 1], ['ANY 2 (p2, p3)', 2], ['2(*)', 2], ['first 3 (a, b, c
 })
 
 test('replication that became asynchronous is said, whoever had the setting, until a day after the last one dropped it', () => {
-  expect(seen(WELL, local(P2_PROMOTED)).texts).toContain('Commits of p2 wait for no standby, although the cluster was set up for that (p1: FIRST 1 (p2, p3)).')
+  expect(seen(WELL, local(P2_PROMOTED)).texts).toContain('Commits of p2 wait for no standby, although synchronous standbys were set (on p1: FIRST 1 (p2, p3)).')
   const cleared = { ...P1, syncNames: '' }
   expect(seen(local(cleared, { ...P2, syncNames: '*' }, P3)).codes).toEqual(['postgres.sync-lost'])
   expect(seen(WELL, local(cleared, P2, P3)).codes).toEqual(['postgres.sync-lost'])

@@ -9,7 +9,7 @@ export const RULES: readonly EngineRule[] = [{
   code: 'postgres.sync-lost', severity: 'warning', limit: null, pendingForMs: 3_000, source: OWN,
   words: {
     en: {
-      title: 'Replication became asynchronous', says: 'Commits of {name} wait for no standby, although the cluster was set up for that ({detail}).',
+      title: 'Replication became asynchronous', says: 'Commits of {name} wait for no standby, although synchronous standbys were set (on {detail}).',
       cause: 'synchronous_standby_names is empty on the primary. A promotion does not carry it over.', advice: 'Set synchronous_standby_names on the primary. If it is meant, clear it on all members; the issue ends a day later.',
     },
     'zh-CN': {

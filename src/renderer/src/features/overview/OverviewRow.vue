@@ -36,9 +36,10 @@ const typeset = (value: Measured<number>, decimals = 0) => (isUnknown(value) ? v
 const margin = computed(() => {
   if (derivation.value === null || derivation.value.margin.canLose === null) return unknown('unreachable')
   const { canLose, voters, needed, answering, agreeing } = derivation.value.margin
-  const { configuration, store } = derivation.value
+  const { configuration, store, leader } = derivation.value
   if (canLose >= 0) return t('overview.marginOf', { n: canLose, built: configuration?.canLoseAsBuilt ?? voters - needed })
   if (configuration ?? store) return t('overview.short', { n: needed - agreeing })
+  if ('value' in leader && leader.value !== null) return t('overview.waits')
   return answering < needed ? t('overview.short', { n: needed - answering }) : t('overview.noLeader')
 })
 const lagText = ({ lag, lagBytes }: ReturnType<typeof figuresOf>) => (isUnknown(lag) && !isUnknown(lagBytes) ? format.value.bytes(lagBytes) : typeset(lag))

@@ -8,7 +8,7 @@ export default {
     legend: { well: 'well', watch: 'watch', 'needs-you': 'needs you', maintenance: 'maintenance', stopped: 'stopped', 'no-word': 'no word' },
     columns: { cluster: 'Cluster', now: 'Now', hours: 'Last hour | Last {n} hours', margin: 'Can lose', requests: 'Requests', commit: 'Commit', lag: 'Lag', incidents: 'Incidents' },
     units: { margin: 'voters', requests: 'a second', commit: 'p99, ms', lag: 'entries', incidents: '24 h' },
-    marginOf: '{n} of {built}', short: '{n} short', noLeader: 'no leader', critical: 'critical', latest: 'Latest incidents', noIncidents: 'None was recorded in the last 7 days.',
+    marginOf: '{n} of {built}', short: '{n} short', noLeader: 'no leader', waits: 'writes wait', critical: 'critical', latest: 'Latest incidents', noIncidents: 'None was recorded in the last 7 days.',
     group: {
       menu: 'Set group', title: 'Group of {name}', label: 'Group', hint: 'The overview orders and filters by it. Leave it empty for no group.', save: 'Set group', none: 'No group', how: 'set a group in the menu of a cluster',
     },

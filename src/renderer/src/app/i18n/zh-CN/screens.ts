@@ -11,7 +11,7 @@ export default {
     legend: { well: '正常', watch: '需要关注', 'needs-you': '需要处理', maintenance: '维护', stopped: '已停止', 'no-word': '无消息' },
     columns: { cluster: '集群', now: '现状', hours: '最近 {n} 小时', margin: '还可失去', requests: '请求', commit: '提交', lag: '落后', incidents: '事故' },
     units: { margin: '投票成员', requests: '每秒', commit: 'p99，毫秒', lag: '条', incidents: '24 小时' },
-    marginOf: '{n} / {built}', short: '缺 {n} 个', noLeader: '无领导者', critical: '关键', latest: '最近的事故', noIncidents: '最近 7 天没有记录到事故。',
+    marginOf: '{n} / {built}', short: '缺 {n} 个', noLeader: '无领导者', waits: '写入等待中', critical: '关键', latest: '最近的事故', noIncidents: '最近 7 天没有记录到事故。',
     group: { menu: '设置分组', title: '{name} 的分组', label: '分组', hint: '总览可按分组排列和筛选。留空表示不分组。', save: '设置分组', none: '未分组', how: '可在集群的菜单中设置分组' },
   },
   welcome: {
