@@ -30,6 +30,7 @@ test.each([
 })
 
 test.each([
+  ['jdbc:postgresql://db4:5433/shop?user=report&password=secret', 'jdbc:postgresql://db4:5433/shop?user=report&password=*', { engine: 'postgres', endpoints: ['db4:5433'], user: 'report', password: 'secret' }],
   ['postgres://postgres:postgres@db4/postgres?sslmode=require', 'postgres://postgres:*@db4/postgres?sslmode=require', { user: 'postgres', password: 'postgres', security: 'none' }],
   [' rediss://:p%40$s;@cache1/0\n', ' rediss://:*@cache1/0\n', { engine: 'redis', endpoints: ['cache1:6379'], password: 'p@$s;', security: 'full' }],
   ['redis-cli -u redis://word@cache1', 'redis-cli -u redis://*@cache1', { password: 'word' }],

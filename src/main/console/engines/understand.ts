@@ -42,7 +42,8 @@ function readerOfScheme(text: string, readers: readonly Reader[]): Reader | unde
 /** Whose text it is, and what it sets. A command says more than the variables before it. */
 function settingsOf(text: string, readers: readonly Reader[]): { readonly reader?: Reader | undefined; readonly settings: readonly Setting[] } {
   const at = (address: Piece) => ({ reader: readerOfScheme(address.text, readers), settings: [['address', address] as const] })
-  if (/^\s*[a-z][\w+.-]*:\/\/\S*\s*$/i.test(text)) return at(pieceAt(text.trim(), text.search(/\S/)))
+  const [, before, alone] = /^(\s*(?:jdbc:)?)([a-z][\w+.-]*:\/\/\S*)\s*$/i.exec(text) ?? []
+  if (alone !== undefined) return at(pieceAt(alone, before?.length))
   const commands = commandsOf(text)
   const ways = [
     ({ readFile }: Reader) => readFile?.(text),

@@ -26,7 +26,7 @@ const off = computed(() => (rules.value ?? []).filter(({ enabled }) => !enabled)
     <div class="lines">
       <p v-for="{ code, byState } of rows" :key="code" class="rule">
         <span class="name" :title="ruleWords.hint(code)">{{ ruleWords.title(code) }}</span>
-        <Badge v-for="[state, own] of byState" :key="state" :tone="TONES[state]" :title="own.map(({ sentence }) => say(sentence)).join('\n')">{{ own.length }} {{ t(`incidents.alert.${state}`) }}</Badge>
+        <Badge v-for="[state, own] of byState" :key="state" :tone="state === 'firing' && own.some(({ severity }) => severity === 'critical') ? 'lost' : TONES[state]" :title="own.map(({ sentence }) => say(sentence)).join('\n')">{{ own.length }} {{ t(`incidents.alert.${state}`) }}</Badge>
       </p>
       <p v-if="rows.length === 0" class="faint">{{ t('incidents.alert.none') }}</p>
       <p v-if="off && time.isLive" class="faint">{{ t('incidents.alert.off', { names: off }) }}</p>

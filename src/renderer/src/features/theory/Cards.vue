@@ -91,7 +91,7 @@ useKeys('', ([['ArrowUp', 'up'], ['ArrowLeft', 'left'], ['ArrowRight', 'right']]
     <div class="line">
       <StateMark bare :state="amiss.length > 0 ? 'at-risk' : left.length > 0 ? 'unknown' : 'quorate'" aria-hidden="true" />
       <p class="wide" role="status">
-        <b>{{ say('standing', { n: standing.length, all: SCENARIOS.length }) }}</b>
+        <b v-if="left.length < SCENARIOS.length">{{ say('standing', { n: standing.length, all: SCENARIOS.length }) }}</b>
         {{ amiss.length > 0 ? say('amiss', { numbers: amiss.map(({ number }) => number).join(', ') }) : '' }} {{ left.length > 0 ? say('left', { n: left.length }) : '' }}
       </p>
       <Segmented v-model="filter" :label="say('show')" :options="(['all', 'notRun', 'toLookAt'] as const).map((value) => ({ value, text: say(value) }))" />

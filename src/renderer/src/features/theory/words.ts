@@ -60,7 +60,7 @@ const WORDS = {
   anotherSeed: { en: 'Another seed', zh: '换一个种子' },
   seed: { en: 'seed {n}', zh: '种子 {n}' },
   fork: { en: 'Fork', zh: '分叉' },
-  forked: { en: 'Forked: {faults}. Links and files hold the run before the fork.', zh: '已分叉：{faults}。链接和文件保存的是分叉之前的运行。' },
+  forked: { en: 'Forked: {faults}. A copied link or a saved file holds the run without the fork.', zh: '已分叉：{faults}。链接和文件保存的是分叉之前的运行。' },
   forkHint: { en: 'The run stays the same up to this moment. The checkers judge the new run.', zh: '此刻之前的运行保持不变，检查器将重新判定新的运行。' },
   group: { en: 'Group', zh: '组' },
   inGroup: { en: '{fault} (group {n})', zh: '{fault}（第 {n} 组）' },
