@@ -43,6 +43,23 @@ describe('live', () => {
     expect(settled[1]?.events.map((event) => event.kind)).toEqual(['role-changed', 'epoch-changed', 'leader-elected'])
   })
 
+  it('goes on listening after the clock was set back', () => {
+    round('n1', 1n)
+    vi.setSystemTime(Date.now() - 600_000)
+    round('n2', 2n)
+    expect(settled.at(-1)).toMatchObject({ derivation: { leader: { value: 'n2' } }, events: [{}, {}, { kind: 'leader-elected' }] })
+  })
+
+  it('lets answers grow stale after the clock was set back', () => {
+    round('n1', 1n)
+    vi.setSystemTime(Date.now() - 600_000)
+    for (let passedMs = 0; passedMs < 2 * DEFAULT_THRESHOLDS.staleAfterMs; passedMs += 500) {
+      live.tick()
+      vi.advanceTimersByTime(500)
+    }
+    expect(settled.at(-1)?.derivation.state).toBe('unknown')
+  })
+
   it('derives clusters that answer one after the other in one go, and lets none wait long however many follow', () => {
     const beganMs = Date.now()
     for (let i = 0; i < 30; i++) {

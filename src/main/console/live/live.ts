@@ -15,6 +15,8 @@ const RENEW_AFTER_MS = 1_050
 const RENEW_CALM_AFTER_MS = 2_600
 /** Up to this age, the view of such a cluster is passed on to them as it is. */
 const CALM_HOLDS_MS = 10_000
+/** An observation that is dated further ahead than this shows that the clock was set back. */
+const AHEAD_MS_MAX = 1_000
 
 export interface Settled {
   readonly moment: ClusterMoment
@@ -117,6 +119,17 @@ function isUrgentNews({ observations }: ClusterMoment, { nodeId, reachability, g
   return before !== undefined && (before.reachability !== reachability || diff(before.groups[0]?.leaderId, groups[0]?.leaderId) !== undefined)
 }
 
+/** If the clock was set back, old observations would pass for the newest and never grow stale. So they move back with it, and other times are forgotten. */
+function followClock(entry: Entry, nowMs: number): void {
+  const { moment, earlier: { words, lost, everLed, linked, groupId, census, vitals } } = entry
+  const backMs = moment.atMs - nowMs
+  if (backMs <= AHEAD_MS_MAX) return
+  const movedBack = <Dated extends { readonly atMs: number }>(dated: Dated): Dated => ({ ...dated, atMs: dated.atMs - backMs })
+  entry.moment = { ...movedBack(moment), observations: moment.observations.map(movedBack) }
+  entry.pending = entry.pending.map(movedBack)
+  entry.earlier = { ...NOTHING_EARLIER, words, lost, everLed, linked, groupId, census, vitals: { ...NOTHING_EARLIER.vitals, answers: vitals.answers } }
+}
+
 function hear(entry: Entry, observation: NodeObservation): void {
   entry.moment = applyChange(entry.moment, observation)
   entry.pending.push(observation)
@@ -163,6 +176,7 @@ export function createLive(options: LiveOptions) {
       // That a member was not heard in time says nothing where it is the console that did not listen.
       if (closed || (observation.reachability === 'timeout' && options.delayMs() >= AGENT_LIMITS.observeTimeoutMs)) return
       const entry = entryOf(observation.clusterId)
+      followClock(entry, options.nowMs())
       soon(entry, isUrgentNews(entry.moment, observation))
       hear(entry, observation)
     },
@@ -194,6 +208,7 @@ export function createLive(options: LiveOptions) {
     },
     /** Time passed: what nobody renewed gets older. */
     tick: (): void => {
+      for (const entry of entries.values()) followClock(entry, options.nowMs())
       for (const entry of entries.values()) if (!batches.has(entry) && isDue(entry, options.nowMs()) && !passesOn(entry, options)) tell(entry)
     },
     /** The next moment of each cluster is compared with nothing: what lies between was not seen. */
