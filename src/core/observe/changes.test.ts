@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import type { ClusterMoment, NodeObservation } from '../observation'
+import { unknown, type ClusterMoment, type NodeObservation } from '../observation'
 import { answered, leader, link, momentOf, NOW, peer, silent } from './cluster.fixture'
 import { applyChange, DEFAULT_THRESHOLDS, derive, eventsBetween, recall, samplesOf, samplesOfLag, say, SENTENCES, timelineOf, type Earlier } from './index'
 
@@ -36,6 +36,14 @@ describe('events', () => {
       [],
       ['node-up n2'],
     ])
+  })
+
+  test('a leader is new although no member told its fence during the election', () => {
+    const electing = (id: string) => answered(id, { role: 'candidate', leader: null })
+    const untold = momentOf([silent('n2', 'refused'), ...['n1', 'n3'].map(electing).map((said) => ({ ...said, groups: said.groups.map((group) => ({ ...group, fence: unknown('not-reported') })) }))])
+    const led = momentOf([silent('n2', 'refused'), leader('n3', { term: 8 }), answered('n1', { term: 8, leader: 'n3' })])
+    const elected = (earlier: Earlier) => eventsBetween(untold, led, DEFAULT_THRESHOLDS, earlier).filter(({ kind }) => kind === 'leader-elected').map(({ nodeId }) => nodeId)
+    expect([elected(recall([calm, untold])), elected(recall([untold]))]).toEqual([['n3'], []])
   })
 
   test('who answers for the first time is not told as being back, and neither is a link', () => {

@@ -8,7 +8,7 @@ import { knownData } from './lost-data'
 import { lacksMajority, marginOf, stateOf } from './margin'
 import { whyPrimaryStopped } from './primary'
 import { fenceParameters, listed, lossInWords, sentence } from './sentence'
-import { reignKey } from './since'
+import { isFenced, reignKey } from './since'
 import { conflictsIn, tooFewFor } from './store'
 import type { Lineup, Survey } from './survey'
 import { authoritativeMembers, compareFences, fenceLabel, fenceText, isLed, isOrdered, leads, mainGroup, nameOf, surveyOf } from './survey'
@@ -78,9 +78,10 @@ function reignEvents({ before, after, earlier }: Pair): Draft[] {
     drafts.push(draft('epoch-changed', 'info', sentence('event.epoch-changed', { ...fenceParameters(now), earlier: fenceLabel(known) })))
   }
   const named = namedReigns(before)
-  // A reign is new when nobody named it before. Where no member told its fence before, new cannot be told from newly heard.
+  // A reign is new when nobody named it before. If no member has ever told its fence, new cannot be told from newly heard.
+  const least = known ?? ([...(earlier?.reigns.keys() ?? [])].some(isFenced) ? now : null)
   for (const [text, { leaderId, fence }] of namedReigns(after)) {
-    if (known === null || named.has(text) || earlier?.reigns.has(text) === true || (isOrdered(fence) && (compareFences(fence, known) ?? -1) < 0)) continue
+    if (least === null || named.has(text) || earlier?.reigns.has(text) === true || (isOrdered(fence) && (compareFences(fence, least) ?? -1) < 0)) continue
     // A leader that answers for the first time, and that nobody has missed, was there before.
     if (named.size === 0 && !before.byId.get(leaderId)?.observation && before.voices.every(({ group }) => group?.leaderId !== null)) continue
     const key = after.rule === 'primary' ? 'event.new-primary' : after.rule === 'byzantine' ? 'event.primary-named' : 'event.leader-elected'
