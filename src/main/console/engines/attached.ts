@@ -94,7 +94,7 @@ export class Attached {
     const { tls } = this.#record.target
     const now = this.#ports.nowMs()
     const fromFiles = tls !== null && [tls.ca, tls.certificate, tls.key].some((part) => part !== null && !isPemText(part))
-    if (!fromFiles || this.#secrets === null || now - this.#certificatesReadMs < CERTIFICATES_READ_EVERY_MS) return
+    if (!fromFiles || this.#secrets === null || Math.abs(now - this.#certificatesReadMs) < CERTIFICATES_READ_EVERY_MS) return
     this.#certificatesReadMs = now
     const read = await loadTls(withSecrets(this.#record.target, this.#secrets).tls, now)
     // Detached meanwhile: nobody would close new connections.

@@ -34,6 +34,8 @@ export interface Answer {
   readonly namesSome?: true
   /** `members` were read in an earlier round. The member is asked again at once, with a new `known`, unless another member has just read the same. */
   readonly repeatsMembers?: true
+  /** If the engine counts the changes of its list. A list of another version is another list, even of the same members. */
+  readonly membersVersion?: string
   /** If the engine has no id for a cluster. Left out while the member cannot tell what it holds. */
   readonly trail?: Trail
   readonly said: Omit<NodeObservation, keyof About>

@@ -18,6 +18,8 @@ export class Line {
   readonly tlsOptions: ConnectionOptions | null
   /** When the member's certificate ends, by the last handshake; Infinity if there was none. */
   certificateEndsAtMs = Infinity
+  /** When that handshake was, by `performance.now()`. */
+  shookHandsAtMs = Infinity
   /** Why the line itself ended a connection. A library may tell only that the connection broke. */
   cut: TroubleError | null = null
   /** What the sockets may bring for one round of questions. */
@@ -63,7 +65,7 @@ export class Line {
       this.#bytes += part.length
       if (this.#bytes > this.answerBytesMax) socket.destroy(this.cut = new TroubleError(tooLarge(this.endpoint, this.answerBytesMax)))
     })
-    socket.once('secureConnect', () => { this.certificateEndsAtMs = chainEndOf(socket) })
+    socket.once('secureConnect', () => { [this.certificateEndsAtMs, this.shookHandsAtMs] = [chainEndOf(socket), performance.now()] })
     return socket.on('error', () => undefined).once('close', () => this.#open.delete(held))
   }
 

@@ -72,6 +72,26 @@ test('a cluster that is detached in the middle of a round asks nobody again', as
   expect(asked).toHaveLength(1)
 })
 
+test('a cluster that is detached while its members are discovered connects to nobody new', async () => {
+  const { cluster, asked } = clusterOf(['a:1'], { 'a:1': says('a', { members: ['a', 'b'].map(member) }) })
+  const round = cluster.discover()
+  cluster.close()
+  await round
+  await cluster.observeAll()
+  expect(asked).not.toContain('b:1')
+})
+
+test('a repeated list is doubted if it is of another version than the one that was just read', async () => {
+  const members = ['a', 'b'].map(member)
+  const answers: Record<string, Answer> = { 'a:1': says('a', { members, membersVersion: '1' }), 'b:1': says('b', { members, membersVersion: '1', repeatsMembers: true }) }
+  const { cluster, asked } = clusterOf(['a:1'], answers)
+  await cluster.discover()
+  answers['a:1'] = says('a', { members, membersVersion: '2' })
+  asked.length = 0
+  await cluster.observeAll()
+  expect(asked.filter((endpoint) => endpoint === 'b:1')).toHaveLength(2)
+})
+
 test('an address of the user that never answers is shown as a member', async () => {
   const { cluster, seen } = clusterOf(['a:1', 'b:1'], { 'a:1': says('a') })
   await cluster.discover()

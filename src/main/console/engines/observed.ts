@@ -38,7 +38,7 @@ export class ObservedCluster {
   readonly #asking = new Map<string, Promise<NodeObservation>>()
   readonly #latest = new Map<string, NodeObservation>()
   /** By member: what its last answer told beside the observation. */
-  readonly #named = new Map<string, Pick<Answer, 'members' | 'hints' | 'moreToTell' | 'label' | 'repeatsMembers'>>()
+  readonly #named = new Map<string, Pick<Answer, 'members' | 'hints' | 'moreToTell' | 'label' | 'repeatsMembers' | 'membersVersion'>>()
   /** By member: its last word on who is who, if that left the membership as it is. The same word again needs no work. */
   readonly #agreed = new Map<string, Heard>()
   /** When each hint was last followed. */
@@ -84,6 +84,7 @@ export class ObservedCluster {
 
   /** One round. A member that is still being asked is waited for, not asked again. */
   async observeAll(): Promise<readonly NodeObservation[]> {
+    if (this.#closed) return []
     const targets = [...this.#roll.targets, ...this.#dueHints()]
     this.#forgetUnused(targets)
     const { known } = this.#roll
@@ -98,7 +99,7 @@ export class ObservedCluster {
 
   /** Rounds until all members were asked that others tell of. Who was asked already is asked again, so that all words are of one time. */
   async discover(): Promise<void> {
-    for (let round = 0; round < DISCOVERY_ROUNDS_MAX; round += 1) {
+    for (let round = 0; round < DISCOVERY_ROUNDS_MAX && !this.#closed; round += 1) {
       const before = this.#membership
       await this.observeAll()
       const awaited = [...this.#named.values()].flatMap(({ moreToTell }) => moreToTell ?? [])
@@ -130,7 +131,7 @@ export class ObservedCluster {
     const answering = this.#roll.targets.filter(({ nodeId }) => this.#latest.get(nodeId)?.reachability === 'ok' && this.#named.get(nodeId)?.members)
     const repeating = answering.filter(({ nodeId }) => this.#named.get(nodeId)?.repeatsMembers)
     if (this.#closed || repeating.length === 0) return []
-    const lists = new Set(answering.map(({ nodeId }) => listKey(this.#named.get(nodeId)?.members ?? [])))
+    const lists = new Set(answering.map(({ nodeId }) => this.#named.get(nodeId)).map((told) => `${told?.membersVersion ?? ''} ${listKey(told?.members ?? [])}`))
     if (knownBefore === this.#roll.known && lists.size === 1 && repeating.length < answering.length) return []
     this.#roll = { ...this.#roll, known: [...this.#roll.known] }
     return repeating
@@ -140,7 +141,7 @@ export class ObservedCluster {
     const hinted = new Set([...this.#named.values()].flatMap(({ hints = [] }) => hints).slice(0, MEMBERS_MAX))
     for (const endpoint of this.#hintTriedAtMs.keys()) if (!hinted.has(endpoint)) this.#hintTriedAtMs.delete(endpoint)
     const isNew = (endpoint: string): boolean => memberAt(this.#roll.known, endpoint) === undefined && !this.#membership.given.map(canonical).includes(canonical(endpoint))
-    const isDue = (endpoint: string): boolean => this.#asking.has(endpointId(endpoint)) || this.#options.nowMs() - (this.#hintTriedAtMs.get(endpoint) ?? -Infinity) >= HINT_RETRY_MS
+    const isDue = (endpoint: string): boolean => this.#asking.has(endpointId(endpoint)) || Math.abs(this.#options.nowMs() - (this.#hintTriedAtMs.get(endpoint) ?? -Infinity)) >= HINT_RETRY_MS
     return [...hinted].filter((endpoint) => isNew(endpoint) && isDue(endpoint) && isDialable(endpoint)).map((endpoint) => ({ nodeId: endpointId(endpoint), name: endpoint, endpoint, memberId: null }))
   }
 

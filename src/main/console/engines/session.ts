@@ -35,11 +35,27 @@ function troubleOf(expected: Expected, { endpoint, access, cut }: Line, thrown: 
   return badAnswer(endpoint, expected, `${path === undefined ? '' : `${path}: `}${error.message}`.slice(0, WHY_CHARACTERS_MAX).replace(/\.$/, ''))
 }
 
+/** Only a new handshake shows a renewed certificate. So a session is replaced after this long; sooner if its certificate ends within `endsWithinMs`. */
+const HANDSHAKE_AGAIN = { afterMs: 3_600_000, soonAfterMs: 60_000, endsWithinMs: 15 * 86_400_000 } as const
+
+const needsHandshake = ({ shookHandsAtMs, certificateEndsAtMs }: Line): boolean =>
+  performance.now() - shookHandsAtMs >= (certificateEndsAtMs - Date.now() < HANDSHAKE_AGAIN.endsWithinMs ? HANDSHAKE_AGAIN.soonAfterMs : HANDSHAKE_AGAIN.afterMs)
+
+interface Standing {
+  readonly line: Line
+  readonly session: Session
+}
+
+function end(standing: Standing | null): void {
+  standing?.session.close?.()
+  standing?.line.close()
+}
+
 class SessionMember implements Member {
-  readonly #open: () => { readonly line: Line; readonly session: Session }
+  readonly #open: () => Standing
   readonly #expected: Expected
   readonly #endpoint: string
-  #standing: { readonly line: Line; readonly session: Session } | null = null
+  #standing: Standing | null = null
   #reading: Promise<AskOutcome> | null = null
   /** Ends the wait for the reading. */
   #giveUp = (): void => undefined
@@ -71,6 +87,7 @@ class SessionMember implements Member {
   async #read(known: readonly KnownMember[], patienceMs: number): Promise<AskOutcome> {
     const abandoned: AskOutcome = { ok: false, trouble: timedOut(this.#endpoint, 'status', patienceMs) }
     if (this.#isClosed) return abandoned
+    if (this.#standing !== null && needsHandshake(this.#standing.line)) return this.#readAnew(this.#standing, known, patienceMs)
     const isNew = this.#standing === null
     const { line, session } = (this.#standing ??= this.#open())
     line.beginRound()
@@ -84,12 +101,24 @@ class SessionMember implements Member {
     return isNew || outcome === abandoned ? outcome : this.#read(known, patienceMs)
   }
 
+  /** If no new session can be opened, for example because the certificate has expired, the old one goes on. */
+  async #readAnew(old: Standing, known: readonly KnownMember[], patienceMs: number): Promise<AskOutcome> {
+    this.#standing = null
+    const outcome = await this.#read(known, patienceMs)
+    if (outcome.ok || this.#isClosed) {
+      end(old)
+      return outcome
+    }
+    old.line.shookHandsAtMs = performance.now()
+    this.#standing = old
+    return this.#read(known, patienceMs)
+  }
+
   #hangUp(): void {
     const standing = this.#standing
     this.#standing = null
     this.#giveUp()
-    standing?.session.close?.()
-    standing?.line.close()
+    end(standing)
   }
 }
 

@@ -130,7 +130,7 @@ export class EtcdMemberConnection implements Member {
     const about = outcome.error.details
     const now = Date.now()
     const known = this.#diagnosis
-    if (known !== null && known.about === about && now - known.atMs < DIAGNOSIS_EVERY_MS) return known.trouble
+    if (known !== null && known.about === about && Math.abs(now - known.atMs) < DIAGNOSIS_EVERY_MS) return known.trouble
     this.#diagnosing ??= this.#diagnose(about, trouble, timeoutMs).finally(() => { this.#diagnosing = null })
     return orAfter(this.#diagnosing, deadlineMs - now, trouble)
   }

@@ -46,7 +46,7 @@ export class TokenHolder {
   async get(deadlineMs: number): Promise<TokenState> {
     if (this.#state.kind !== 'none' || this.#credentials === null) return this.#state
     const now = Date.now()
-    if (this.#pending === null && now - this.#lastTriedMs >= AUTHENTICATE_RETRY_MS) {
+    if (this.#pending === null && Math.abs(now - this.#lastTriedMs) >= AUTHENTICATE_RETRY_MS) {
       this.#lastTriedMs = now
       this.#pending = this.#authenticate(this.#credentials).finally(() => { this.#pending = null })
     }

@@ -35,6 +35,21 @@ test('a standby reads the store in every fourth round only, and at once when its
   await expect.poll(() => readings).toBe(2)
 })
 
+test('a standby is not said to miss its store because loop_wait was raised', async () => {
+  vi.useFakeTimers({ toFake: ['performance'] })
+  onTestFinished(() => void vi.useRealTimers())
+  let loopWait = 1
+  const member = await memberPlayedBy(connect, onTestFinished, (part, socket) => {
+    const page = part.includes('GET /patroni') ? standby({ dcs_last_seen: 1_000 - loopWait }) : part.includes('GET /config') ? `{"loop_wait":${loopWait}}` : '{"members":[]}'
+    socket.end(`HTTP/1.0 200 OK\r\nDate: ${new Date(1_000_000).toUTCString()}\r\n\r\n${page}`)
+  })
+  const known = [] as const
+  await member.ask(60_000, known)
+  vi.advanceTimersByTime(5_000)
+  loopWait = 15
+  await expect.poll(() => member.ask(60_000, known)).toMatchObject({ answer: { said: { readings: [] } } })
+})
+
 test.each([
   [primary({ patroni: { version: '1.6.5', scope: 'shop' } }), 200, 'too-old'],
   [primary().slice(0, 100), 200, 'bad-answer'],

@@ -11,7 +11,7 @@ import { driverOf, type Session } from '../session'
 import { noRights, tooOld, TroubleError } from '../trouble'
 import { PATRONI } from './description'
 import { FormerHolder } from './former-holder'
-import { answerOf } from './observation'
+import { answerOf, storeUnseenForMs } from './observation'
 import { clusterOf, ownOf, settingsOf, takesWrites, type Cluster, type Own, type Settings } from './pages'
 
 /** `/cluster` makes the member read the store. */
@@ -46,12 +46,14 @@ class MemberSession implements Session {
     const own = ownOf(text)
     if (TOO_OLD.test(own.patroni.version)) throw new TroubleError(tooOld(endpoint, PATRONI, own.patroni.version, '2.0'))
     const signs = [known, own.role, own.state, own.timeline, own.cluster_unlocked, own.pause, own.replication.map(({ sync_state }) => sync_state).join()]
-    if (this.#isStoreDue(...signs)) this.#isStoreWanted = true
+    // A member also seems to miss its store if loop_wait was raised since the settings were read.
+    const seemsCutOff = storeUnseenForMs({ own, dateMs, settings: this.#settings }) !== null
+    if (this.#isStoreDue(...signs) || seemsCutOff) this.#isStoreWanted = true
     if ((this.#isStoreWanted || this.#needsEachRound(own)) && performance.now() >= this.#storeDueAtMs) {
       // The first answer has to name the members, if the member has just seen the store.
       const patienceMs = this.#storeDueAtMs === 0 && !own.cluster_unlocked ? STORE_TIMEOUT_MS : STORE_PATIENCE_MS
       // The settings say whether commits wait, so a primary needs them more often.
-      await orAfter(this.#readStore(this.#areSettingsDue(...signs) || (takesWrites(own) && this.#isStoreWanted)), patienceMs, undefined)
+      await orAfter(this.#readStore(this.#areSettingsDue(...signs) || seemsCutOff || (takesWrites(own) && this.#isStoreWanted)), patienceMs, undefined)
     }
     return answerOf({ ...timing, endpoint, known, own, dateMs, certificateEndsAtMs, cluster: this.#cluster, settings: this.#settings, unguarded: this.#former.unguarded })
   }

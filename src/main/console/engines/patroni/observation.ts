@@ -34,7 +34,7 @@ function roleOf({ role, xlog, tags }: Own): Measured<Role> {
 }
 
 /** How long the member has not reached the store; null if it is on time. Both times are of its own clock, which may be off. */
-function storeUnseenForMs({ own, dateMs, settings }: Told): number | null {
+export function storeUnseenForMs({ own, dateMs, settings }: Pick<Told, 'own' | 'dateMs' | 'settings'>): number | null {
   const forMs = dateMs - own.dcs_last_seen * 1_000
   return own.dcs_last_seen > 0 && forMs > 2 * (Number(settings?.loop_wait) || USUAL_LOOP_WAIT_SECONDS) * 1_000 + CLOCK_STEP_MS ? forMs : null
 }
@@ -108,7 +108,7 @@ function extrasOf(told: Told): NodeObservation['extras'] {
   return {
     scope: own.patroni.scope, ...(cluster !== null && { locked: !own.cluster_unlocked }), ...(holder && { lockHolder: holder.name }), paused: own.pause,
     ...(switchover !== null && { scheduledSwitchover: switchover }), ...(own.scheduled_restart && { scheduledRestart: own.scheduled_restart.schedule }),
-    pendingRestart: own.pending_restart, ...(settings && { synchronousMode: settings.synchronous_mode }), ...(own.failsafe_mode_is_active && { failsafeActive: true }),
+    pendingRestart: own.pending_restart, ...(settings && takesWrites(own) && { synchronousMode: settings.synchronous_mode }), ...(own.failsafe_mode_is_active && { failsafeActive: true }),
     databaseState: own.state, ...(own.xlog?.paused === true && { replayPaused: true }),
     ...(typeof own.server_version === 'number' && { databaseVersion: versionOf(own.server_version) }),
   }

@@ -40,7 +40,7 @@ class ServerSession implements Session {
     const { endpoint, access } = this.#line
     const { value: srvr, rttMs } = await timed(() => this.#say('srvr'))
     const asked = { endpoint, isSecure: access.tls !== null, known, rttMs }
-    const before = this.#told
+    const [before, lastRead] = [this.#told, this.#lastRead]
     this.#told = null
     if (isNotServing(srvr)) return notServing(asked)
     if (isRefused(srvr)) throw new TroubleError(noRights(endpoint, 'the word srvr', '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg'))
@@ -49,12 +49,13 @@ class ServerSession implements Session {
     const repeated = !this.#isConfigurationDue(known, status.mode, status.epoch) && status.mode !== 'leader' ? before : null
     const [configuration] = await Promise.all([status.mode === 'standalone' ? null : repeated ?? this.#configuration(), this.#monitor(status)])
     if (configuration === 'not-serving') return notServing(asked)
-    this.#told = configuration
+    // If the reading was too slow, the last one stands in for this round only.
+    this.#told = repeated === null && configuration === lastRead ? null : configuration
     const { figures, rates } = this.#monitored
     const answer = answerOf(asked, {
       status, configuration, figures: new Map([...figures, ...status.figures]), rates, refusedWords: [...this.#refusedAtMs.keys()].sort(), certificateEndsAtMs: this.#line.certificateEndsAtMs,
     })
-    return repeated === null ? answer : { ...answer, repeatsMembers: true }
+    return { ...answer, ...(configuration && { membersVersion: configuration.ensemble.version }), ...(repeated && { repeatsMembers: true }) }
   }
 
   close(): void {
