@@ -46,7 +46,7 @@ describe.skipIf(!hasRabbitMq())('RabbitMQ', () => {
   test('with TLS, a cluster without quorum queues shows its nodes, and a memory alarm stops writes', async () => {
     for (const queue of ['%2F/orders', 'shop/payments']) await cluster.api('DELETE', `queues/${queue}`)
     const { untilWell, untilFiring, see } = await watch(secure)
-    expect((await untilWell()).moment.observations).toMatchObject(NODES.map((nodeId) => ({ nodeId, groups: [{ kind: 'meta' }], vitals: { 'certificate-ends-at': expect.any(Number) as unknown } })))
+    expect((await untilWell()).moment.observations.toSorted((one, other) => one.nodeId.localeCompare(other.nodeId))).toMatchObject(NODES.map((nodeId) => ({ nodeId, groups: [{ kind: 'meta' }], vitals: { 'certificate-ends-at': expect.any(Number) as unknown } })))
     await cluster.tool('rabbitmqctl', SECOND, 'set_vm_memory_high_watermark', '0.0001')
     await untilFiring('rabbitmq.memory-alarm')
     expect((await see()).sentence).toContain(`${SECOND} has raised its memory alarm`)

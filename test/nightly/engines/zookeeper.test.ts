@@ -57,7 +57,9 @@ describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
     await cluster.cli(first, 'create', '/shop')
     await cluster.servers.kill(first)
     cluster.servers.restart(first)
-    const { derivation } = await watched.untilSeen('two epochs at once', ({ derivation: { state, positions } }) => state === 'quorate' && new Set(positions.flatMap(({ applied }) => ('lineage' in applied ? [applied.lineage] : []))).size === 2)
+    // The observer joins after the voters, and until then rightly names no leader.
+    const { derivation } = await watched.untilSeen('two epochs at once', ({ derivation: { state, positions }, moment: { observations } }) =>
+      state === 'quorate' && observations.every(({ extras }) => extras['serving'] !== false) && new Set(positions.flatMap(({ applied }) => ('lineage' in applied ? [applied.lineage] : []))).size === 2)
     expect([derivation.disagreements, derivation.lag.filter(({ entries }) => typeof entries === 'bigint' && entries > 0n)]).toEqual([[], []])
 
     const second = await cluster.leader()
