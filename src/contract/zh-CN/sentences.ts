@@ -315,6 +315,7 @@ export default {
   'event.took-over': '{leader} 作为主节点接受写入。',
   'event.leader-lost': '{leader} 不再领导（{fenceKey} {fence}）。',
   'event.election-started': '{name} 参加选举（{fenceKey} {fence}）。',
+  'event.seeks-leader': '{name} 正在寻找领导者。',
   'event.view-change-started': '{name} 请求进入{fenceKey} {fence}。',
   'event.epoch-changed': '{fenceKey}由 {earlier} 变为 {fence}。',
   'event.configuration': '配置 {fence}：{members}。{howKey}',

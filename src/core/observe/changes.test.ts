@@ -38,9 +38,18 @@ describe('events', () => {
     ])
   })
 
+  function electingWithoutFences(): ClusterMoment {
+    const candidates = ['n1', 'n3'].map((id) => answered(id, { role: 'candidate', leader: null }))
+    return momentOf([silent('n2', 'refused'), ...candidates.map((said) => ({ ...said, groups: said.groups.map((group) => ({ ...group, fence: unknown('not-reported') })) }))])
+  }
+
+  test('a candidate that tells no fence is told of once, not with each answer', () => {
+    expect(eventsBetween(calm, electingWithoutFences()).map(({ sentence }) => say(sentence))).toContain('n1 looks for a leader.')
+    expect(kinds(electingWithoutFences(), electingWithoutFences())).toEqual([])
+  })
+
   test('a leader is new although no member told its fence during the election', () => {
-    const electing = (id: string) => answered(id, { role: 'candidate', leader: null })
-    const untold = momentOf([silent('n2', 'refused'), ...['n1', 'n3'].map(electing).map((said) => ({ ...said, groups: said.groups.map((group) => ({ ...group, fence: unknown('not-reported') })) }))])
+    const untold = electingWithoutFences()
     const led = momentOf([silent('n2', 'refused'), leader('n3', { term: 8 }), answered('n1', { term: 8, leader: 'n3' })])
     const elected = (earlier: Earlier) => eventsBetween(untold, led, DEFAULT_THRESHOLDS, earlier).filter(({ kind }) => kind === 'leader-elected').map(({ nodeId }) => nodeId)
     expect([elected(recall([calm, untold])), elected(recall([untold]))]).toEqual([['n3'], []])

@@ -110,7 +110,9 @@ function roleEvents(was: NodeObservation, is: NodeObservation, name: string): Dr
   const group = mainGroup(is)
   if (group === null || isUnknown(group.role) || group.route !== undefined) return []
   if (group.role === 'candidate') {
-    const sameBid = earlier?.role === 'candidate' && !isUnknown(earlier.fence) && !isUnknown(group.fence) && fenceText(earlier.fence) === fenceText(group.fence)
+    // Without a fence, one bid cannot be told from the next.
+    if (isUnknown(group.fence)) return earlier?.role === 'candidate' ? [] : [draft('election-started', 'info', sentence('event.seeks-leader', { name }), is.nodeId)]
+    const sameBid = earlier?.role === 'candidate' && !isUnknown(earlier.fence) && fenceText(earlier.fence) === fenceText(group.fence)
     return sameBid ? [] : [draft('election-started', 'info', sentence(group.rule === 'byzantine' ? 'event.view-change-started' : 'event.election-started', { name, ...fenceParameters(group.fence) }), is.nodeId)]
   }
   // Winning is told by leader-elected, and losing an election is nothing new.

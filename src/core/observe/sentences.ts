@@ -291,6 +291,7 @@ export const SENTENCES = {
   'event.took-over': ['leader'],
   'event.leader-lost': FENCED,
   'event.election-started': ['name', 'fenceKey', 'fence'],
+  'event.seeks-leader': ['name'],
   'event.view-change-started': ['name', 'fenceKey', 'fence'],
   'event.epoch-changed': ['fenceKey', 'fence', 'earlier'],
   'event.configuration': ['fence', 'members', 'howKey'],

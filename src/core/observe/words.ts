@@ -288,6 +288,7 @@ export const ENGLISH = {
   'event.took-over': '{leader} takes writes as primary.',
   'event.leader-lost': '{leader} no longer leads in {fenceKey} {fence}.',
   'event.election-started': '{name} stands for election in {fenceKey} {fence}.',
+  'event.seeks-leader': '{name} looks for a leader.',
   'event.view-change-started': '{name} asks for {fenceKey} {fence}.',
   'event.epoch-changed': 'The {fenceKey} went from {earlier} to {fence}.',
   'event.configuration': 'Configuration {fence}: {members}. {howKey}',
