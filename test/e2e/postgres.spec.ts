@@ -1,4 +1,4 @@
-/** The Replication page of a real PostgreSQL, with a standby that does not replay and a slot that nobody reads. */
+/** The Replication page of a real PostgreSQL, with a standby that does not replay and a slot that nobody reads. Then both standbys die. */
 import { writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { MONITOR, PostgresCluster, program } from '../integration/engines/support/postgres'
@@ -7,7 +7,7 @@ import { expect, test } from './support'
 import { command } from './support/command'
 import { accessibilityOf, goTo, inBothThemes, openCluster } from './support/story'
 
-test('the Replication page tells at which stage a standby is behind, and what slots keep', async ({ quorate }) => {
+test('the Replication page tells at which stage a standby is behind, and what slots keep; a primary without standbys stays the primary', async ({ quorate }) => {
   test.skip(!installed('postgresql', program('postgres')))
   const { page, dataDirectory } = quorate
   const cluster = await PostgresCluster.start()
@@ -29,6 +29,12 @@ test('the Replication page tells at which stage a standby is behind, and what sl
     await expect(page.getByRole('region', { name: 'Log kept for slots' })).toContainText('reporting on p1')
     expect((await accessibilityOf(page)).violations).toEqual([])
     await inBothThemes(page, 'postgres-replication')
+
+    await Promise.all(['p2', 'p3'].map((name) => cluster.servers.kill(name)))
+    await goTo(page, 'Topology')
+    await expect(page.getByRole('article').filter({ hasText: 'Writes wait.' })).toBeVisible()
+    await expect(page.getByText('No member is primary')).toHaveCount(0)
+    await inBothThemes(page, 'postgres-waits')
     expect(quorate.complaints).toEqual([])
   } finally {
     await cluster.close()

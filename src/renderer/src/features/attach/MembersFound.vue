@@ -22,8 +22,8 @@ const rows = computed(() => props.report.membersFound.map((member) => {
     <thead><tr><th v-for="column of COLUMNS" :key="column" scope="col">{{ t(`attach.members.${column}`) }}</th></tr></thead>
     <tbody>
       <tr v-for="row of rows" :key="row.id">
-        <th scope="row">{{ row.name }}</th>
-        <td class="mono">{{ row.endpoint }}</td>
+        <th scope="row" :colspan="row.name === row.endpoint ? 2 : 1">{{ row.name }}</th>
+        <td v-if="row.name !== row.endpoint" class="mono">{{ row.endpoint }}</td>
         <template v-if="row.said?.reachability === 'ok'"><td>{{ row.role }}</td><td>{{ row.version }}</td><td class="figure">{{ row.time }}</td></template>
         <td v-else colspan="3"><span class="silent">{{ t(`topology.reachability.${row.said?.reachability ?? 'timeout'}`) }}</span><small lang="en">{{ row.said?.reason }}</small></td>
       </tr>
