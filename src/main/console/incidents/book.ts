@@ -247,7 +247,7 @@ function keepTrue({ kept, signs }: Holder): void {
   if (worst === undefined) return
   if (head.family === 'lie') head.advice = worst.advice
   // Whether a member of such a cluster may simply be started again depends on who is primary by now.
-  if (kept.cost.hasPrimary && head.family === 'member' && head.nodeIds.length === 1 && kept.faultIds.length === 0) head.advice = (outageIn(signs) ?? worst).advice
+  if (kept.cost.hasPrimary && head.family === 'member' && head.advice !== 'advice.check-shared' && kept.faultIds.length === 0) head.advice = (outageIn(signs) ?? worst).advice
   const isSame = worst.sentence.key === head.sentence.key && worst.sentence.parameters['name'] === head.sentence.parameters['name']
   if (SHARED.includes(head.family) && worst.cause === head.cause && !isSame) head.sentence = worst.sentence
 }
