@@ -25,6 +25,13 @@ const withoutAddons = {
   load: { filter: { id: /absent:/ }, handler: () => 'module.exports = null; throw new Error("Not in this package.")' },
 }
 
+/** mysql2 has a name for each error of the server. Quorate goes by their numbers. */
+const withoutErrorNames = {
+  name: 'quorate:without-error-names',
+  enforce: 'pre',
+  load: { filter: { id: /mysql2\/lib\/constants\/errors\.js$/ }, handler: () => 'module.exports = {}' },
+}
+
 /** In a chunk that is nearly all library, functions lose their names too. Classes keep theirs: libraries name their errors by them. */
 const shorterLibraries = {
   name: 'quorate:shorter-libraries',
@@ -36,7 +43,7 @@ const shorterLibraries = {
 
 /** Bundles the libraries in, so that only code that can run is packed. Our functions and classes keep their names, for stack traces. */
 const bundle = (names, outDir) => build({
-  root: inRoot(), configFile: false, logLevel: 'error', publicDir: false, plugins: [withoutAddons, shorterLibraries],
+  root: inRoot(), configFile: false, logLevel: 'error', publicDir: false, plugins: [withoutAddons, withoutErrorNames, shorterLibraries],
   ssr: { noExternal: true, external: ['electron'] },
   define: { __dirname: 'import.meta.dirname' },
   build: {

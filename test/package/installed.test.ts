@@ -133,6 +133,8 @@ it.skipIf(!hasMariadb())('speaks to MariaDB, whose library is packed only in par
   const file = path.join(trial.folder, 'password')
   writeFileSync(file, MONITOR.password, { mode: 0o644 })
   await expect.poll(async () => (await quorate('observe', `mariadb://${mariadb.target().endpoints.join()}`, '--user', MONITOR.user, '--password-file', file)).stdout, PATIENCE).toContain('2 standbys follow')
+  writeFileSync(file, 'wrong')
+  expect((await quorate('observe', `mariadb://${mariadb.target().endpoints.join()}`, '--user', MONITOR.user, '--password-file', file)).stderr).toContain('does not accept the user name or the password')
 })
 
 it('loads the driver of every engine', async () => {
