@@ -54,6 +54,12 @@ describe('quorate', () => {
     expect(code).toBe(3)
     expect(stderr).toContain('No console runs on')
   })
+
+  test('a pasted command line is told what an address is, and its password is not repeated', async () => {
+    const { stderr } = await run('observe', 'redis-cli -a hunter2', '--data', path.join(built.directory, 'nothing'))
+    expect(stderr).toContain('An address begins with its engine')
+    expect(stderr).not.toContain('hunter2')
+  })
 })
 
 describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {

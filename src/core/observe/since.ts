@@ -18,6 +18,7 @@ export interface Beginnings {
 
 export const reignKey = (leaderId: string, fence: Measured<Fence>): string => `${isUnknown(fence) || !isOrdered(fence) ? '' : fenceText(fence)} ${leaderId}`
 
+/** The reign of this key has a fence. */
 export const isFenced = (key: string): boolean => !key.startsWith(' ')
 
 /** A leader whose fence is heard late, or is not heard for a while, has not begun a new reign. Returns the key that its reign had before that. */

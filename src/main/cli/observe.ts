@@ -87,7 +87,8 @@ export const noConsole = (dataDirectory: string): Failure => ({
 })
 
 async function observeNamed(name: string, { dataDirectory, group }: ObserveOptions, use: Use): Promise<Outcome> {
-  const asAddress = /^\S+:\d+$|\s--?[a-z]/i.test(name) && { hint: `${name} was taken for the name of a cluster. An address begins with its engine, as in ${EXAMPLE_ADDRESS}; --help lists them.` }
+  // A pasted command line may hold a password, so the hint does not repeat it.
+  const asAddress = /^\S+:\d+$|\s--?[a-z]/i.test(name) && { hint: `The argument was taken for the name of a cluster. An address begins with its engine, as in ${EXAMPLE_ADDRESS}; --help lists them.` }
   const reached = await reachConsole(dataDirectory, { onlyLooks: true })
   if (reached === null) return failed({ ...noConsole(dataDirectory), ...asAddress })
   if (!reached.ok) return failed(reached.error)
