@@ -100,7 +100,7 @@ export class Cluster {
     const isByzantine = plan.byzantine.some((each) => each.node === id)
     const node = new SimulatedNode(id, index, copy, isByzantine, streamOf(plan.seed, `node ${name}`), (self) => new SimulatedDisk(
       name, plan.disk, streamOf(plan.seed, `disk ${name}`), () => this.nowMs,
-      (atMs, run) => { this.queue.push(atMs, EVENTS.disk, self, self.incarnation, 0, '', run) }, this.struck, this.adapter.segmentBytes,
+      (atMs, run) => { this.queue.push(atMs, EVENTS.disk, self, self.incarnation, 0, '', run) }, this.struck, this.adapter.segmentBytes?.(plan),
     ))
     const clock = plan.clocks.find((each) => each.node === id)
     node.rate = clock?.rate ?? 1

@@ -74,5 +74,6 @@ export const REGRESSIONS: readonly Regression[] = [
   { protocol: 'pbft', seed: 123, profile: 'timeouts', story: FLOODED },
   { protocol: 'pbft', seed: 626, profile: 'timeouts', story: TIMEOUT_RESET },
   { protocol: 'pbft', seed: 3240, profile: 'timeouts', story: 'a bare quorum restarts with a full window, and no replica counts its own checkpoint any more' },
+  { protocol: 'pbft', seed: 1433, profile: 'options', story: 'the window of executed requests fills, and its record is larger than a segment of the simulated disk' },
   { protocol: 'pbft', seed: 906, profile: 'timeouts', story: TIMEOUT_RESET },
 ]

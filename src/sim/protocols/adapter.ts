@@ -44,6 +44,6 @@ export interface Adapter {
   /** How many equal replies of different members a client needs. */
   repliesNeeded(members: number): number
   /** Of the log's files, where its records may be larger than those of other protocols. */
-  readonly segmentBytes?: number
+  segmentBytes?(plan: SimulationPlan): number
   readonly supports: { readonly membership: boolean; readonly transfer: boolean; readonly byzantine: boolean; readonly readsAnywhere: boolean }
 }

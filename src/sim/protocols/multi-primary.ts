@@ -10,5 +10,5 @@ export const multiPrimaryAdapter: Adapter = {
   begin: ({ store }) => ({ open: (_id, _copy, isRefill) => multiPrimaryProtocol({ ...present(store, 'the plan is of a store'), isRefill }), issued: () => undefined, behave: () => undefined }),
   invariants: MULTI_PRIMARY_INVARIANTS,
   // A part of a state holds whole keys, with all their siblings.
-  segmentBytes: 64 * 1024,
+  segmentBytes: () => 64 * 1024,
 }

@@ -1,6 +1,6 @@
 import { toHex } from '../../core/base'
 import type { Protocol } from '../../core/machine'
-import { liarProtocol, pbftProtocol, ReplyQuorum, type LiarMachine } from '../../core/pbft'
+import { liarProtocol, pbftProtocol, ReplyQuorum, REQUEST_WINDOW, type LiarMachine } from '../../core/pbft'
 import { ByzantineQuorum } from '../../core/quorum'
 import { PBFT_INVARIANTS } from '../invariants/pbft'
 import type { LiarBehaviour, SimulationPlan } from '../plan'
@@ -110,8 +110,8 @@ export const pbftAdapter: Adapter = {
   replacements: () => 0,
   isChangingMembers: () => false,
   faultsMax: (members) => Math.floor((members - 1) / 3),
-  // A snapshot holds the ids of the last requests: 32 KB.
-  segmentBytes: 64 * 1024,
+  // One record of a snapshot holds the ids of the last requests, 64 KiB if the window is full. Plans that cannot fill it keep segments that fill sooner.
+  segmentBytes: ({ workload, durationMs }) => ((workload.operationsPerSecond * durationMs) / 1_000 < REQUEST_WINDOW ? 64 : 128) * 1024,
   // f + 1 equal replies hold one of a correct replica, and what it says of a read was so between its question and its answer.
   repliesNeeded: (members) => Math.floor((members - 1) / 3) + 1,
   supports: { membership: false, transfer: false, byzantine: true, readsAnywhere: true },

@@ -10,5 +10,5 @@ export const quorumAdapter: Adapter = {
   begin: ({ store }) => ({ open: (_id, _copy, isRefill) => quorumProtocol({ ...present(store, 'the plan is of a store'), isRefill }), issued: () => undefined, behave: () => undefined }),
   invariants: QUORUM_INVARIANTS,
   // A record holds a whole key, with all its siblings.
-  segmentBytes: 64 * 1024,
+  segmentBytes: () => 64 * 1024,
 }
