@@ -23,6 +23,7 @@ test('a PBFT cluster with a liar, and a Raft cluster whose members change', asyn
   expect(told.summary).toMatchObject({ sentence: expect.stringMatching(/^Writes go on\. n1 leads .*\(view 0\)\. .*4 of 4 voters agree; can lose 1\./) as string, quorumMargin: { voters: 4, needed: 3 } })
   expect(told.nodes.map(({ groups }) => `${groups[0]?.fence.kind ?? ''} ${groups[0]?.role ?? ''}`).sort()).toEqual(['view primary', 'view replica', 'view replica', 'view replica'])
   expect((await run('observe', 'generals')).stdout).toContain('view 0')
+  expect((await run('observe', 'redis-cli -a hunter2')).stderr).toMatch(/^(?!.*hunter2).*knows no cluster of that name/s)
   const keyFileOf = async (name: string): Promise<string | null> => {
     const { clusters } = JSON.parse((await run('sandbox', 'status', name, '--json')).stdout) as { clusters: readonly { readonly clientKeyFile: string | null }[] }
     return present(clusters[0], 'the cluster').clientKeyFile

@@ -87,8 +87,8 @@ export const noConsole = (dataDirectory: string): Failure => ({
 })
 
 async function observeNamed(name: string, { dataDirectory, group }: ObserveOptions, use: Use): Promise<Outcome> {
-  // A pasted command line may hold a password, so the hint does not repeat it.
-  const asAddress = /^\S+:\d+$|\s--?[a-z]/i.test(name) && { hint: `The argument was taken for the name of a cluster. An address begins with its engine, as in ${EXAMPLE_ADDRESS}; --help lists them.` }
+  const isPasted = /^\S+:\d+$|\s--?[a-z]/i.test(name)
+  const asAddress = isPasted && { hint: `The argument was taken for the name of a cluster. An address begins with its engine, as in ${EXAMPLE_ADDRESS}; --help lists them.` }
   const reached = await reachConsole(dataDirectory, { onlyLooks: true })
   if (reached === null) return failed({ ...noConsole(dataDirectory), ...asAddress })
   if (!reached.ok) return failed(reached.error)
@@ -99,7 +99,9 @@ async function observeNamed(name: string, { dataDirectory, group }: ObserveOptio
     const found = listed.value.find((each) => each.id === name) ?? listed.value.find((each) => each.name === name)
     if (found === undefined) {
       const known = listed.value.map((each) => each.name).join(', ')
-      return failed({ code: 'not-found', message: `The console knows no cluster called ${name}.`, hint: known === '' ? 'It has no clusters yet.' : `It knows: ${known}.`, ...asAddress })
+      // A pasted command line may hold a password, so no answer repeats it.
+      const message = `The console knows no cluster ${isPasted ? 'of that name' : `called ${name}`}.`
+      return failed({ code: 'not-found', message, hint: known === '' ? 'It has no clusters yet.' : `It knows: ${known}.`, ...asAddress })
     }
     // Says why, if the console cannot read the cluster.
     const state = found.isManaged ? await connection.call('sandbox.state', { clusterId: found.id }) : null
