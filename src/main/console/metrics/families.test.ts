@@ -31,6 +31,11 @@ it('tells what members say, and leaves out what is unknown or stale', () => {
   expect(linesWith('"n1"', scrape([answered('n1', { atMs: NOW - 60_000 }), leader('n2'), answered('n3')]))).toEqual([])
 })
 
+it('does not guess how many voters a decision takes while nobody tells the rule', () => {
+  expect(linesWith('voters_needed', scrape([answered('n1'), silent('n2'), silent('n3')]))).toEqual(['quorate_group_voters_needed{cluster="shop"} 2'])
+  expect(linesWith('voters_needed', scrape([silent('n1'), silent('n2'), silent('n3')]))).toEqual([])
+})
+
 it('says nothing of the members while the console is behind', () => {
   const lines = linesWith('"shop"', scrape([answered('n1'), leader('n2'), answered('n3')], 60_000))
   expect(lines.filter((line) => !/_info|_state.* 0$/.test(line))).toEqual(['quorate_cluster_state{cluster="shop",state="behind"} 1'])

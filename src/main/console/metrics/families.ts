@@ -112,7 +112,7 @@ const TABLE: readonly (readonly [name: string, help: string, read: Read])[] = [
   ['group_can_lose_members', 'How many more voters of the group may fail before its writes stop.', ofGroups(({ margin }) => [[{}, margin.canLose]])],
   ['group_voters', 'How many members vote.', ofGroups(({ margin }) => [[{}, margin.voters || null]])],
   ['group_voters_agreeing', 'How many voters answer, and agree on the leader and the epoch.', ofGroups((group) => [[{}, isHeard(group) ? group.margin.agreeing : null]])],
-  ['group_voters_needed', 'How many voters a decision takes.', ofGroups(({ margin }) => [[{}, margin.voters > 0 ? margin.needed : null]])],
+  ['group_voters_needed', 'How many voters a decision takes.', ofGroups(({ margin }) => [[{}, margin.answering > 0 ? margin.needed : null]])],
   ['group_epoch', 'The term, timeline or epoch of the group.', ofGroups(({ fence }, cluster) => [[{}, isUnknown(fence) || !answers(cluster, fence.by) ? null : fence.value.value]])],
   ['member_up', '1 if the member answered when it was asked last, else 0.', ({ asked }) => [...asked.values()].map((said) => [memberLabels(said), said.reachability === 'ok'])],
   ['member_info', 'A member that answers, and its version.', ({ asked }) =>
