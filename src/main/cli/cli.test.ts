@@ -132,7 +132,7 @@ describe('output', () => {
 
   test('columns and sizes', () => {
     expect(columns([['a', 'bb', 'c'], ['aaa', 'b', '']])).toBe('a    bb  c\naaa  b')
-    expect([size(12n), size(20_480n), size(25_460_736n), size(none)]).toEqual(['12 B', '20.5 kB', '25.5 MB', '?'])
+    expect([size(12n), size(20_480n), size(25_460_736n), size(none)]).toEqual(['12 B', '20 KiB', '24.3 MiB', '?'])
   })
 })
 

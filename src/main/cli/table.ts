@@ -1,6 +1,6 @@
 /** One round of observations for a person at a terminal. */
 import { isUnknown, positionLabel, type ClusterMoment, type Measured, type NodeObservation, type Position } from '../../core/observation'
-import { countInWords, durationInWords, type ClusterDerivation, type ConfigurationDerivation, type PairLag, type StoreDerivation, type TopologyNode } from '../../core/observe'
+import { bytesInWords, countInWords, durationInWords, type ClusterDerivation, type ConfigurationDerivation, type PairLag, type StoreDerivation, type TopologyNode } from '../../core/observe'
 import { inWords } from '../console/words'
 import { printable } from './outcome'
 import type { ClusterIdentity } from './public-json'
@@ -9,14 +9,7 @@ import type { ClusterIdentity } from './public-json'
 const UNKNOWN = '?'
 const show = <Value>(value: Measured<Value>, text: (value: Value) => string): string => (isUnknown(value) ? UNKNOWN : text(value))
 const position = (place: Measured<Position>): string => show(place, positionLabel)
-
-/** Decimal units, one place after the point. */
-export function size(bytes: Measured<bigint>): string {
-  return show(bytes, (count) => {
-    if (count < 10_000n) return `${count.toString()} B`
-    return count < 1_000_000n ? `${(Number(count) / 1_000).toFixed(1)} kB` : `${(Number(count / 1_000n) / 1_000).toFixed(1)} MB`
-  })
-}
+export const size = (bytes: Measured<bigint>): string => show(bytes, (count) => bytesInWords(Number(count)))
 
 /** Without this, the name of a queue could add lines that look like Quorate's. */
 const oneLine = (text: string): string => text.replaceAll('\n', ' ')
