@@ -3,7 +3,7 @@ import type { ClusterMoment } from '../observation'
 import { deriveGroup, issuesIn, needIn, type Derived } from './derive-group'
 import { earlierOfRow, NOTHING_EARLIER, type Earlier } from './earlier'
 import { blankRow, EMPTY_TABLE, isInFlux, partOf, tableAt, type Census, type GroupRow, type GroupTable, type Judged, type Verdict } from './group-table'
-import { takesWrites, tellsOfSeveral } from './groups'
+import { leaderOf, takesWrites, tellsOfSeveral } from './groups'
 import { isQuiet } from './partition'
 import { isEmptyShard, placementAt, shardTableAt } from './shards/rows'
 import type { ClusterState, GroupCondition, Need, Thresholds } from './types'
@@ -20,11 +20,11 @@ export const deriveRow = (row: GroupRow, moment: ClusterMoment, asOfMs: number, 
 function verdictOn(row: GroupRow, moment: ClusterMoment, thresholds: Thresholds): Verdict {
   // A list shows a lag at once, however short a time it has lasted.
   const derived = deriveGroup(row.kind, partOf(moment, row), moment.atMs, thresholds, { ...NOTHING_EARLIER, ...row.known, everLed: row.everLed, strainedSinceMs: -Infinity })
-  const [{ state, margin, leader }, issues] = [derived.group, issuesIn(derived)]
+  const [{ state, margin }, issues] = [derived.group, issuesIn(derived)]
   const need = needIn(derived, issues)
   const spare = MARGIN_RANKED_MAX + Math.max(-MARGIN_RANKED_MAX, Math.min(MARGIN_RANKED_MAX, margin.canLose ?? 0))
   const rank = [NEEDS.indexOf(need), WORST_FIRST.indexOf(state), spare, Number(!takesWrites(row.kind))].reduce((sum, digit) => 100 * sum + digit)
-  return { state, need, margin, rank, leaderId: 'value' in leader ? leader.value : null, issues: issues.map(({ key }) => key) }
+  return { state, need, margin, rank, leaderId: leaderOf(derived.group), issues: issues.map(({ key }) => key) }
 }
 
 function contextOf({ atMs, expected, observations }: ClusterMoment, { staleAfterMs, lowAvailabilityShare, rulesOff }: Thresholds): string {

@@ -6,7 +6,7 @@ import { briefOf, findingsOf, inFull, issuesIn, needIn, type Derived } from './d
 import type { Earlier } from './earlier'
 import { sentenceOfAll } from './group-answers'
 import { partOf, type Census, type GroupRow, type Placement, type Verdict } from './group-table'
-import { GROUP_KINDS, GROUPS_SHOWN_MAX, takesWrites, withoutGroups } from './groups'
+import { GROUP_KINDS, GROUPS_SHOWN_MAX, OF_WRITERS, takesWrites, withoutGroups } from './groups'
 import { issuesOf } from './issues'
 import { GROUPS_NAMED_MAX, inGroups } from './sentence'
 import { briefInShardWords, inShardWords, sentenceOfShards } from './shards/answers'
@@ -49,7 +49,7 @@ function foldedIssues({ cohorts }: Census, derivedOf: (row: GroupRow) => Derived
   for (const [{ issues }, rows] of cohorts) {
     const first = present(rows[0], 'a cohort has a group')
     for (const key of issues) {
-      const name = `${key}@${takesWrites(first.kind) ? 'groups' : first.kind}`
+      const name = key + (takesWrites(first.kind) ? OF_WRITERS : `@${first.kind}`)
       const fold = folds.get(name) ?? { key, first, count: 0, worst: [] }
       const worst = [...fold.worst, ...rows.slice(0, GROUPS_NAMED_MAX + 1).map(({ groupId }) => groupId)].slice(0, GROUPS_NAMED_MAX + 1)
       folds.set(name, { ...fold, count: fold.count + rows.length, worst })

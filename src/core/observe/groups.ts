@@ -1,5 +1,6 @@
 /** The replication groups of a cluster: one, one with its configuration group, or several (queues, shards, streams). */
 import type { ClusterMoment, GroupKind, GroupObservation, NodeObservation } from '../observation'
+import type { ClusterDerivation } from './types'
 
 /** How many groups a derivation and a view hold: the worst ones. */
 export const GROUPS_SHOWN_MAX = 100
@@ -22,6 +23,12 @@ export const onlyVotes = (said: NodeObservation): boolean => !said.groups.every(
 export const GROUP_KINDS: readonly GroupKind[] = ['data', 'shard', 'queue', 'stream', 'consumer', 'meta', 'watchers']
 
 export const takesWrites = (kind: GroupKind): boolean => kind !== 'watchers' && kind !== 'meta'
+
+/** What the key of an issue ends with, if the issue is about groups that take writes. */
+export const OF_WRITERS = '@groups'
+
+/** Whom the members agree to follow; null where they do not, or where it is not known. */
+export const leaderOf = ({ leader }: Pick<ClusterDerivation, 'leader'>): string | null => ('value' in leader ? leader.value : null)
 
 /** In a cluster of one group, its id; '' while no group is known. */
 export const onlyGroupId = ({ observations }: ClusterMoment): string => observations.map((each) => dataGroups(each)[0]).find((group) => group !== undefined)?.groupId ?? ''

@@ -1,5 +1,6 @@
 /** Small readings of what the members say, and how a checker of real runs answers. */
 import { knownOr, type LinkObservation, type NodeObservation } from '../../core/observation'
+import { leaderOf } from '../../core/observe'
 import { broken, kept, trace, undecided, type Judged } from '../checks/observed'
 import type { Text } from '../text'
 import type { Ends } from './plan'
@@ -9,7 +10,7 @@ import { stepInWords } from './words'
 export const answersIn = ({ moment }: Sight): readonly NodeObservation[] => moment.observations.filter(({ reachability }) => reachability === 'ok')
 export const answerOf = (sight: Sight, id: string): NodeObservation | undefined => answersIn(sight).find(({ nodeId }) => nodeId === id)
 export const linkIn = (sight: Sight, { from, to }: Ends): LinkObservation | undefined => answerOf(sight, from)?.links.find(({ peerId }) => peerId === to)
-export const leaderIn = ({ derivation: { leader } }: Sight): string | null => ('value' in leader ? leader.value : null)
+export const leaderIn = ({ derivation }: Sight): string | null => leaderOf(derivation)
 export const runningIn = ({ processes }: Pick<Sight, 'processes'>): readonly string[] => processes.flatMap(({ nodeId, state }) => (state === 'running' ? [nodeId] : []))
 export const pairsOf = (ids: readonly string[]): readonly Ends[] => ids.flatMap((from) => ids.flatMap((to) => (from === to ? [] : [{ from, to }])))
 export const arrow = ({ from, to }: Ends): string => `${from} → ${to}`

@@ -2,6 +2,7 @@
 import { isUnknown, unknown, type GroupObservation, type Move, type ShardEntry, type ShardObservation } from '../../observation'
 import { boundOf, isUnfinished, slotsIn } from '../../shards'
 import type { Census, Placement } from '../group-table'
+import { leaderOf } from '../groups'
 import type { GroupBrief } from '../types'
 import { CONFIGURATION } from './rows'
 import type { GroupStanding, ShardCondition, ShardGroup, ShardMove, ShardSaga, ShardsDerivation, TransactionInDoubt } from './types'
@@ -23,7 +24,7 @@ function conditionOf({ state, margin }: GroupBrief): ShardCondition {
 
 function standingOf(brief: GroupBrief | undefined, members: readonly string[]): GroupStanding {
   if (brief === undefined) return { state: 'empty', leaderId: null, margin: null, members: members.map((nodeId) => ({ nodeId, name: nodeId, role: unknown('not-measured'), agrees: false })) }
-  return { state: conditionOf(brief), leaderId: 'value' in brief.leader ? brief.leader.value : null, margin: brief.margin, members: brief.members }
+  return { state: conditionOf(brief), leaderId: leaderOf(brief), margin: brief.margin, members: brief.members }
 }
 
 const appliedBy = ({ log }: GroupObservation): bigint => (isUnknown(log.applied) ? -1n : log.applied.value)

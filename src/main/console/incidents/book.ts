@@ -7,7 +7,7 @@
 import type { IncidentPartKind } from '../../../contract/incidents'
 import type { LoadSample } from '../../../contract/load'
 import { isUnderWay } from '../../../contract/operations'
-import { groupsListed, type ClusterEvent } from '../../../core/observe'
+import { groupsListed, leaderOf, OF_WRITERS, type ClusterEvent } from '../../../core/observe'
 import { disturbs, hasCause, holderOf, isAbout, SHARED, type Holder } from './belonging'
 import { addPart, draftOf, note, words, type Case } from './case'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
@@ -15,9 +15,6 @@ import { outcomeOf, Reigns, writersIn } from './reigns'
 import { headOf, isCause, PARTITION, rankOf, signsOf, startingIn, widened, type Scene, type Sign } from './signs'
 
 const PART_OF: Partial<Record<ClusterEvent['kind'], IncidentPartKind>> = { 'node-down': 'member', 'node-up': 'member', 'leader-elected': 'election', 'link-down': 'link', 'link-up': 'link' }
-
-/** What the key of an issue ends with, if the issue is about groups that take writes. */
-const OF_WRITERS = '@groups'
 
 const isStopped = ({ lab }: Scene): boolean => lab?.phase === 'stopped' || lab?.phase === 'stopping'
 
@@ -211,8 +208,9 @@ export class Book {
 }
 
 /** Nobody is ever elected in the cluster, or its writes have stopped under a primary that stays. */
-const waitsWithoutElection = ({ moment, derivation: { configuration, store, state, leader } }: Scene): boolean =>
-  (configuration ?? store) !== undefined || moment.observations.some(({ groups }) => groups[0]?.rule === 'last-view') || (state === 'no-quorum' && 'value' in leader && leader.value !== null)
+const waitsWithoutElection = ({ moment, derivation }: Scene): boolean =>
+  (derivation.configuration ?? derivation.store) !== undefined || moment.observations.some(({ groups }) => groups[0]?.rule === 'last-view')
+  || (derivation.state === 'no-quorum' && leaderOf(derivation) !== null)
 
 const outageIn = (signs: readonly Sign[]): Sign | undefined => signs.find(({ alert, isPresent }) => isPresent && (alert?.code === 'quorum-lost' || alert?.code === 'no-leader'))
 

@@ -1,5 +1,5 @@
 /** Follows who leads a cluster: a time without a leader, and an election, are signs. Pure. */
-import { isOrdered, takesWrites, type Sentence } from '../../../core/observe'
+import { isOrdered, leaderOf, takesWrites, type Sentence } from '../../../core/observe'
 import { words } from './case'
 import { INCIDENT_LIMITS } from './limits'
 import { nameIn, type Scene, type Sign } from './signs'
@@ -28,10 +28,12 @@ export interface Vacancy {
   isWait: boolean
 }
 
-function reignIn({ derivation: { leader, fence, store, margin } }: Scene): Reign | null {
+function reignIn({ derivation }: Scene): Reign | null {
+  const { fence, store, margin } = derivation
   if (store !== undefined && (margin.canLose ?? -1) >= 0) return { leaderId: null, fenceKey: 'fence.unknown', fence: '' }
-  if (!('value' in leader) || leader.value === null) return null
-  return 'value' in fence && isOrdered(fence.value) ? { leaderId: leader.value, fenceKey: `fence.${fence.value.kind}`, fence: fence.value.label ?? String(fence.value.value) } : { leaderId: leader.value, fenceKey: 'fence.unknown', fence: '' }
+  const leaderId = leaderOf(derivation)
+  if (leaderId === null) return null
+  return 'value' in fence && isOrdered(fence.value) ? { leaderId, fenceKey: `fence.${fence.value.kind}`, fence: fence.value.label ?? String(fence.value.value) } : { leaderId, fenceKey: 'fence.unknown', fence: '' }
 }
 
 function lastHeard({ moment, derivation: { atMs } }: Scene, nodeId: string | null | undefined, isReplaced: boolean): number {

@@ -1,13 +1,13 @@
 /** What a change of the options of a cluster would do, and whether it can be done now. Changes nothing. */
 import type { Failure, Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
-import { derive, say, type ClusterDerivation } from '../../../core/observe'
+import { derive, leaderOf, say, type ClusterDerivation } from '../../../core/observe'
 import { changedOptions, checkShape, optionChanges, optionNames, OPTIONS, PROTOCOLS, type OptionChange, type ProtocolOptions } from '../../../core/protocols'
 import { areOptionsOf, type OptionsPlan, type OptionsRefusal } from '../../../contract/sandbox'
 import { checkShardOptions } from '../../../contract/shards'
 import type { Cluster } from './cluster'
 import type { LifeCode } from './node'
-import { leaderLast, leaderOf, votes } from './rollout-rules'
+import { leaderLast, votes } from './rollout-rules'
 import { groupsIn } from './shards/groups'
 import { steadyMoment } from './steady-moment'
 

@@ -1,9 +1,9 @@
 /** Leadership goes to the member that is preferred. Elections alone do not see to that: whoever was up first may have won the first one. */
 import type { ClusterMoment } from '../../../core/observation'
-import { derive } from '../../../core/observe'
+import { derive, leaderOf } from '../../../core/observe'
 import type { Cluster } from './cluster'
 import { SANDBOX_LIMITS } from './limits'
-import { electable, leaderOf, preferredLeader } from './rollout-rules'
+import { electable, preferredLeader } from './rollout-rules'
 
 /** Who is to lead rather than others, by what is remembered: whoever leads may still run with something else. */
 export const preferredIn = ({ file }: Cluster): readonly string[] => file.options?.prefer ?? []

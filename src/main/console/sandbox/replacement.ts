@@ -7,7 +7,7 @@ import * as v from 'valibot'
 import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
 import { MEMBER_KINDS, type MemberChange } from '../../../core/machine'
-import { derive } from '../../../core/observe'
+import { derive, leaderOf } from '../../../core/observe'
 import { acceptLoss, sandboxNodeId } from '../../../contract/fields'
 import type { MemberStep } from '../../../contract/operations'
 import type { Step, Work } from '../operations'
@@ -17,7 +17,7 @@ import { placeSchema } from './cluster-file'
 import { mayPass } from './controls'
 import { addMember, memberAddress, nextNode, removalOf, removeMember, startJoining, type MemberCode } from './joining'
 import { SANDBOX_LIMITS } from './limits'
-import { committedAmong, hasCaughtUp, leaderOf } from './rollout-rules'
+import { committedAmong, hasCaughtUp } from './rollout-rules'
 
 /** `by` takes the place of `old`, and is of its kind. */
 export const swapSchema = v.object({ old: sandboxNodeId, by: sandboxNodeId, kind: v.picklist(MEMBER_KINDS), acceptLoss, /** Where `by` runs; left out: where `old` does. */ host: v.exactOptional(placeSchema) })

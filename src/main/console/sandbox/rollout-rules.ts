@@ -15,11 +15,6 @@ export interface Restart {
   readonly isBack: () => boolean
 }
 
-/** Whom the members agree to follow; null where they do not, or where it is not known. */
-export function leaderOf({ leader }: Pick<ClusterDerivation, 'leader'>): string | null {
-  return 'value' in leader ? leader.value : null
-}
-
 /** Whoever leads comes last, so that leadership moves once. */
 export function leaderLast(nodeIds: readonly string[], leader: string | null): readonly string[] {
   return [...nodeIds.filter((nodeId) => nodeId !== leader), ...nodeIds.filter((nodeId) => nodeId === leader)]

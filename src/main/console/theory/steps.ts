@@ -2,6 +2,7 @@
 import { isUnderWay } from '../../../contract/operations'
 import type { Fault, LinkFault } from '../../../contract/sandbox'
 import { present, type Failure } from '../../../core/base'
+import { leaderOf } from '../../../core/observe'
 import type { Deed, Look, ProcessSide, ProcessStep, RunRecord, Sight } from '../../../theory'
 import { Halt, type Bench } from './bench'
 import { Clients } from './clients'
@@ -62,8 +63,7 @@ export class SideRun {
   }
 
   private get leader(): string | null {
-    const { leader } = this.bench.sight().derivation
-    return 'value' in leader ? leader.value : null
+    return leaderOf(this.bench.sight().derivation)
   }
 
   private idOf(who: string): string {

@@ -2,6 +2,7 @@
 import { computed, shallowRef, watch, type Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isUnknown, unknown, type Measured, type UnknownReason } from '../../../../core/observation'
+import { leaderOf } from '../../../../core/observe'
 import { highestOf, niceCeiling, pointAt, usualHighestOf, type ChartPoint, type ChartSeries, type ChartTone } from '../charts/points'
 import type { TimeRange } from '../charts/range'
 import { provideCrosshair } from '../charts/useCrosshair'
@@ -43,7 +44,7 @@ function useCast(clusterId: string) {
   const members = useSteadyIn(() => derivation.value?.topology.nodes ?? [], ['id', 'name', 'stale', 'reachability'])
   const issues = useSteadyIn(() => derivation.value?.issues ?? [], ['nodeId', 'code'])
   // In a sharded cluster the members' roles are those of the configuration group.
-  const leaderId = computed(() => (derivation.value?.shards ? derivation.value.shards.configuration.leaderId : derivation.value && 'value' in derivation.value.leader ? derivation.value.leader.value : null))
+  const leaderId = computed(() => (derivation.value?.shards ? derivation.value.shards.configuration.leaderId : derivation.value ? leaderOf(derivation.value) : null))
   return useSteady(() => members.value.map(({ id, name, stale, reachability }) => ({
     id, name, stale, reachability, leads: leaderId.value === id, issues: issues.value.filter(({ nodeId }) => nodeId === id).map(({ code }): string => code),
   })))

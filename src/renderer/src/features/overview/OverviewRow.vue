@@ -4,6 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BellOff } from 'lucide-vue-next'
 import { isUnknown, unknown, type Measured } from '../../../../core/observation'
+import { leaderOf } from '../../../../core/observe'
 import { useClusterMoment, useDerivation, useFormat, useIncidents, useRanking, useSentence, useSight } from '../../composables'
 import { useSteady } from '../../composables/moments/useSteady'
 import { sectionOf, type Ranked } from '../../composables/ranking/model'
@@ -36,10 +37,10 @@ const typeset = (value: Measured<number>, decimals = 0) => (isUnknown(value) ? v
 const margin = computed(() => {
   if (derivation.value === null || derivation.value.margin.canLose === null) return unknown('unreachable')
   const { canLose, voters, needed, answering, agreeing } = derivation.value.margin
-  const { configuration, store, leader } = derivation.value
+  const { configuration, store } = derivation.value
   if (canLose >= 0) return t('overview.marginOf', { n: canLose, built: configuration?.canLoseAsBuilt ?? voters - needed })
   if (configuration ?? store) return t('overview.short', { n: needed - agreeing })
-  if ('value' in leader && leader.value !== null) return t('overview.waits')
+  if (leaderOf(derivation.value) !== null) return t('overview.waits')
   return answering < needed ? t('overview.short', { n: needed - answering }) : t('overview.noLeader')
 })
 const lagText = ({ lag, lagBytes }: ReturnType<typeof figuresOf>) => (isUnknown(lag) && !isUnknown(lagBytes) ? format.value.bytes(lagBytes) : typeset(lag))

@@ -2,7 +2,7 @@
 /** How far each follower is behind, now and over time. */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { DEFAULT_THRESHOLDS } from '../../../../core/observe'
+import { DEFAULT_THRESHOLDS, leaderOf } from '../../../../core/observe'
 import { useDerivation, useTime } from '../../composables'
 import { sharedCeiling } from '../../composables/charts/points'
 import { useMarks } from '../../composables/charts/useMarks'
@@ -24,7 +24,7 @@ const members = computed(() => derivation.value?.topology.nodes ?? [])
 const names = useSteady(() => members.value.map(({ id, name }) => ({ id, name })))
 const nameOf = (id: string): string => names.value.find((node) => node.id === id)?.name ?? id
 const followers = computed(() => followersOf(members.value, derivation.value?.lag ?? [], series.value))
-const leaderId = computed(() => (derivation.value && 'value' in derivation.value.leader ? derivation.value.leader.value : null))
+const leaderId = computed(() => (derivation.value ? leaderOf(derivation.value) : null))
 /** One colour for the words of one member, in every panel. */
 const reporterOf = (id: string): { label: string; colour: number } => ({ label: t('replication.by', { name: nameOf(id) }), colour: Math.max(0, names.value.findIndex((node) => node.id === id)) + 1 })
 const chosen = ref<ReadonlySet<string> | null>(null)

@@ -1,6 +1,6 @@
 /** From what a primary and its standbys say to the rows of their page. Pure. */
 import { isUnknown, knownOr, STAGES, type GroupObservation, type Measured, type NodeObservation, type Position, type Stage } from '../../../../core/observation'
-import type { ClusterDerivation, FollowerLag } from '../../../../core/observe'
+import { leaderOf, type ClusterDerivation, type FollowerLag } from '../../../../core/observe'
 
 type Unit = Position['unit']
 
@@ -33,9 +33,9 @@ export function logUnitOf(derivation: ClusterDerivation, observations: readonly 
 }
 
 /** The one that others follow, also while its commits wait. */
-export function primaryOf({ leader, topology }: ClusterDerivation, words: readonly Word[]): Word | undefined {
-  const primaries = words.filter(({ nodeId, group }) => group.role === 'primary' && !topology.nodes.some(({ id, isDeposed }) => id === nodeId && isDeposed))
-  return primaries.find(({ nodeId }) => 'value' in leader && leader.value === nodeId) ?? primaries[0]
+export function primaryOf(derivation: ClusterDerivation, words: readonly Word[]): Word | undefined {
+  const primaries = words.filter(({ nodeId, group }) => group.role === 'primary' && !derivation.topology.nodes.some(({ id, isDeposed }) => id === nodeId && isDeposed))
+  return primaries.find(({ nodeId }) => nodeId === leaderOf(derivation)) ?? primaries[0]
 }
 
 export const behindOf = (lag: FollowerLag, unit: Unit): Partial<Record<Stage, Measured<bigint>>> => lag.behind ?? { [lag.stage]: lag[unit] }
