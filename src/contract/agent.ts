@@ -211,6 +211,7 @@ const group = v.object({
     flow: measured(id),
   })),
   refill: v.exactOptional(v.picklist(['others', 'view', 'checkpoint'])),
+  lackedBy: v.exactOptional(id),
   route: v.exactOptional(v.picklist(['star', 'line'])),
   purpose: v.exactOptional(v.literal('configuration')),
   shard: v.exactOptional(shardSchema),

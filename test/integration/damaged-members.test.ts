@@ -108,9 +108,10 @@ test('a member whose folder is gone is no new member: it has forgotten how it vo
   expect(await untilDamaged(client, id)).toMatchObject({ sentence: { rest: [{}, { parameters: { troubleKey: 'trouble.damaged' } }] } })
 })
 
-test('writes that a majority forgot are told for as long as one member still knows of them', async () => {
-  const { client, notified } = await startConsole()
-  const { id, leader } = await createCluster(client, 3, 'Story')
+test.each(['raft', 'paxos'] as const)('writes that a majority of %s forgot are told, also by the next console, until the member that knows of them is replaced', async (protocol) => {
+  const data = temporaryFolder()
+  const { client, notified, service } = await startConsole(data)
+  const { id, leader } = await createCluster(client, 3, 'Story', protocol)
   const [n2 = '', n3 = ''] = ['n1', 'n2', 'n3'].filter((each) => each !== leader)
   const act = async (nodeId: string, action: 'kill' | 'start') => { value(await client.call('sandbox.node', { clusterId: id, nodeId, action })) }
   const directoryOf = async (nodeId: string) => (await stateOf(client, id)).nodes.find((each) => each.nodeId === nodeId)?.directory ?? ''
@@ -141,4 +142,17 @@ test('writes that a majority forgot are told for as long as one member still kno
     return each.issues.find(({ code, nodeId }) => code === 'data-lost' && nodeId === leader) === undefined ? undefined : each
   })
   expect(found.margin.canLose).toBeLessThan(1)
+
+  // The new leader writes past the place where the logs differ, and the console forgets what it has heard.
+  await written(await clientOn(client, id), 200, 'w1')
+  await until('the member that knows to answer', 30_000, async () => (await momentOf(client, id)).observations.some(({ groups }) => groups[0]?.lackedBy !== undefined))
+  await service.stop()
+  const next = (await startConsole(data)).client
+  const told = await until('the loss to be told again', 60_000, async () => {
+    const each = await derivationOf(next, id)
+    return each.state === 'at-risk' && each.margin.answering === 3 && each.issues.some(({ code, nodeId }) => code === 'data-lost' && nodeId === leader) && each
+  })
+  expect(told.margin.canLose).toBe(0)
+  value(await next.call('sandbox.member', { clusterId: id, change: { kind: 'replace', nodeId: leader } }))
+  await untilState(next, id, 'quorate', 60_000)
 })

@@ -184,6 +184,7 @@ export default {
 
   'issue.node-failed': '{name} 没有应答：{whyKey}。',
   'issue.data-lost.leader': '已确认的写入丢失了。{name} 已提交 {had} 条日志，而之后的领导者 {leader} 只有 {has} 条。',
+  'issue.data-lost.told': '已确认的写入丢失了。{name} 有已提交的日志，而之后的领导者 {leader} 没有这些日志。',
   'issue.data-lost.own': '{name} 丢失了数据：其磁盘上曾有 {had} 条已提交的日志，现在只有 {has} 条。',
   'issue.member-damaged': '{name} 的数据已损坏。重新填充之前它不参与投票。',
   'issue.alarm.nospace': '数据库已满（告警 {alarm}），写入已停止。',
@@ -270,8 +271,8 @@ export default {
 
   'advice.check-node': '查看其主机上的进程和日志；若进程已结束，请重新启动。',
   'advice.check-old-primary': '查看其主机上的进程和日志。若它原是主库且已有其他成员接管，只能将它作为新主库的备库启动。',
-  'advice.refill': '用其他成员重新填充它：在实验室中操作，或使用命令 quorate cluster member refill。',
-  'advice.save-data': '停止写入该集群，并首先复制此成员的数据目录：它仍保存着其他成员丢失的内容。',
+  'advice.refill': '用其他成员重新填充它：在实验室中操作，或使用命令 quorate cluster member refill。如果剩下的成员太少，quorate cluster recover 会说明如何继续。',
+  'advice.save-data': '停止写入该集群，并首先复制此成员的数据目录：它仍保存着其他成员丢失的内容。然后替换该成员。',
   'advice.replace-member': '替换它：它确认过的内容和投过的票都不可靠。然后查明丢失了什么。',
   'advice.check-credentials': '请重新输入凭据。',
   'advice.check-tunnel': '检查到该主机的 SSH 连接。',

@@ -223,6 +223,8 @@ export interface GroupObservation {
   readonly log: LogObservation
   readonly peers: readonly PeerObservation[]
   readonly refill?: RefillStep
+  /** A later leader that lacks entries which this member has committed: acknowledged writes are lost. */
+  readonly lackedBy?: string
   /** By the rule 'primary': whether anything promotes a standby when the primary fails. Left out: 'automatic'. */
   readonly failover?: 'automatic' | 'manual' | 'paused'
   /** By the rule 'primary', said by the primary. Left out if commits go on without any standby. */

@@ -20,6 +20,7 @@ export interface Told {
   /** Left out: not told, nor what is on disk. */
   readonly keptAfter?: number
   readonly keptBy?: string
+  readonly lackedBy?: string
   readonly peers?: readonly PeerObservation[]
   readonly links?: readonly LinkObservation[]
   readonly atMs?: number
@@ -48,6 +49,7 @@ export function answered(id: string, told: Told = {}): NodeObservation {
     },
     peers: told.peers ?? [],
     ...(told.refill === undefined ? {} : { refill: told.refill }),
+    ...(told.lackedBy === undefined ? {} : { lackedBy: told.lackedBy }),
   }
   return {
     clusterId: 'c1', nodeId: id, name: id, atMs: told.atMs ?? NOW, rttMs: told.rttMs ?? 1, source: { endpoint: `${id}:1`, path: 'process' },

@@ -315,6 +315,15 @@ describe('acknowledged data that is lost', () => {
     const replaced = momentOf(grown.observations.slice(1), expecting(['n2', 'n3', 'n4']))
     expect(derive(replaced, NOW, undefined, memory).issues.filter(({ code }) => code === 'data-lost')).toEqual([])
   })
+  test('is told by the member itself to a console that has seen nothing before, and stands while that member is down', () => {
+    const told = momentOf([answered('n1', { lackedBy: 'n2' }), leader('n2'), answered('n3')])
+    const found = derive(told, NOW)
+    expect(found).toMatchObject({ state: 'at-risk', margin: { canLose: 0 } })
+    expect(found.issues.filter(({ code }) => code === 'data-lost').map((issue) => say(issue.sentence))).toEqual(['Acknowledged writes are lost. n1 has committed entries that n2, a later leader, lacks.'])
+    const codesWith = (n1: NodeObservation) => derive(momentOf([n1, leader('n2'), answered('n3')]), NOW, undefined, [told]).issues.map(({ code }) => code)
+    expect(codesWith(silent('n1', 'ended'))).toContain('data-lost')
+    expect(codesWith(answered('n1'))).toEqual([])
+  })
   test('is proven by a second leader of the same term, never by the first one', () => {
     // n1 led in term 7. Then the old folders of n2 and n3 are put back, and the two elect n2 in term 7 again.
     const again = momentOf([silent('n1', 'ended'), leader('n2', { last: 300, committed: 290, keptAfter: 7, keptBy: 'n2' }), answered('n3', { last: 300, committed: 290, keptAfter: 7, keptBy: 'n2' })])

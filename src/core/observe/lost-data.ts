@@ -7,7 +7,7 @@
 import type { ClusterMoment, GroupObservation, LogObservation } from '../observation'
 import { isUnknown } from '../observation'
 import { leads, mainGroup } from './survey'
-import type { LostData } from './types'
+import type { CountedLoss, LostData } from './types'
 
 /** The most that a member has ever said. */
 interface Word {
@@ -40,7 +40,7 @@ function furthest(before: Word | undefined, { log, route, role }: GroupObservati
 }
 
 /** The leader must hold all that the member knows to be committed, and is not the one that the member has it from. */
-const owes = ({ leaderId, fence }: Pick<LostData, 'leaderId' | 'fence'>, { keptAfter, keptBy }: Word): boolean =>
+const owes = ({ leaderId, fence }: Pick<CountedLoss, 'leaderId' | 'fence'>, { keptAfter, keptBy }: Word): boolean =>
   fence > keptAfter || (fence === keptAfter && keptBy !== null && leaderId !== keptBy)
 
 /** What is known after `moment`. A proof stands until its member is gone, or is level with the leader that lacked something. */
@@ -60,18 +60,18 @@ export function knownData(moment: ClusterMoment, earlier: KnownData): KnownData 
     const group = groups.get(nodeId)
     const before = earlier.words.get(nodeId)
     const word = group === undefined ? before : furthest(before, group)
-    if (word === undefined) continue
-    words.set(nodeId, word)
-    const found = ownLoss(nodeId, word, group) ?? leaders.map((leader) => ({ nodeId, had: word.committed, ...leader })).find((leader) => leader.leaderId !== nodeId && owes(leader, word) && leader.has < word.committed)
+    if (word !== undefined) words.set(nodeId, word)
+    const counted = word && (ownLoss(nodeId, word, group) ?? leaders.map((leader) => ({ nodeId, had: word.committed, ...leader })).find((leader) => leader.leaderId !== nodeId && owes(leader, word) && leader.has < word.committed))
+    const found = counted ?? (group?.lackedBy === undefined ? undefined : { nodeId, leaderId: group.lackedBy })
     const known = earlier.lost.get(nodeId)
-    const stands = known !== undefined && (known.leaderId === null ? group === undefined : owes(known, word))
+    const stands = known !== undefined && ('had' in known && known.leaderId !== null ? word !== undefined && owes(known, word) : group === undefined)
     if (found !== undefined) lost.set(nodeId, found)
     else if (stands) lost.set(nodeId, known)
   }
   return { words, lost }
 }
 
-function ownLoss(nodeId: string, { durable }: Word, group: GroupObservation | undefined): LostData | undefined {
+function ownLoss(nodeId: string, { durable }: Word, group: GroupObservation | undefined): CountedLoss | undefined {
   const has = group === undefined ? null : indexOf(group.log.last)
   return has !== null && has < durable ? { nodeId, leaderId: null, fence: 0n, had: durable, has } : undefined
 }

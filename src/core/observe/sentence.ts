@@ -14,9 +14,10 @@ export const fenceParameters = (fence: Measured<Fence>): { fenceKey: string; fen
   isUnknown(fence) ? { fenceKey: 'fence.unknown', fence: '' } : { fenceKey: `fence.${fence.kind}`, fence: fenceLabel(fence) }
 
 /** By whom, and how much. */
-export const lossInWords = (survey: Survey, { nodeId, leaderId, had, has }: LostData): Sentence => sentence(`issue.data-lost.${leaderId === null ? 'own' : 'leader'}`, {
-  name: nameOf(survey, nodeId), had: Number(had), has: Number(has), ...(leaderId === null ? {} : { leader: nameOf(survey, leaderId) }),
-})
+export function lossInWords(survey: Survey, loss: LostData): Sentence {
+  const names = { name: nameOf(survey, loss.nodeId), ...(loss.leaderId !== null && { leader: nameOf(survey, loss.leaderId) }) }
+  return 'had' in loss ? sentence(`issue.data-lost.${loss.leaderId === null ? 'own' : 'leader'}`, { ...names, had: Number(loss.had), has: Number(loss.has) }) : sentence('issue.data-lost.told', names)
+}
 
 /** Members that a sentence names at most; the others are counted. */
 const NAMES_MAX = 5

@@ -160,6 +160,7 @@ export const SENTENCES = {
 
   'issue.node-failed': ['name', 'whyKey'],
   'issue.data-lost.leader': ['name', 'had', 'leader', 'has'],
+  'issue.data-lost.told': ['name', 'leader'],
   'issue.data-lost.own': ['name', 'had', 'has'],
   'issue.member-damaged': ['name'],
   'issue.alarm.nospace': ['alarm'],

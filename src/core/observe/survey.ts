@@ -342,6 +342,9 @@ export function surveyOf(moment: ClusterMoment, nowMs: number, thresholds: Thres
   return survey
 }
 
+/** It takes no entries of a leader whose log ends before what it has committed. */
+const isAhead = (loss: LostData | undefined): boolean => loss !== undefined && 'had' in loss && loss.leaderId !== null
+
 function surveyed(moment: ClusterMoment, nowMs: number, thresholds: Thresholds, lost: Survey['lost']): Survey {
   const asked = { moment, nowMs, thresholds, rosterOf: rosterFinder(), rosterTexts: new Map<Roster, string>() }
   const configuration = newestConfiguration(asked)
@@ -356,7 +359,7 @@ function surveyed(moment: ClusterMoment, nowMs: number, thresholds: Thresholds, 
   const partition = partitionOf(voices.flatMap(({ answering, observation }) => (answering && observation !== null ? [observation] : [])), thresholds.staleAfterMs)
   const isCutOff = ({ id, group }: Voice): boolean => rule !== 'byzantine' && partition?.isCertain === true && typeof group?.leaderId === 'string' && areApart(partition, id, group.leaderId)
   // A voter that is cut off from its leader, or has committed more than its leader holds, cannot follow it, whatever it says.
-  const able = voters.filter((voice) => !mute.has(voice.id) && !isCutOff(voice) && typeof lost.get(voice.id)?.leaderId !== 'string')
+  const able = voters.filter((voice) => !mute.has(voice.id) && !isCutOff(voice) && !isAhead(lost.get(voice.id)))
   const lineup = configuration && lineupOf(configuration, moment, byId)
   const reign = view !== null ? { leaderId: null, fence: view.fence, agreeing: view.agreeing, denied: false } : lineup !== null ? reignAlong(lineup, able, thresholds.staleAfterMs) : typeof rule === 'object' ? leaderlessReign(able, needed, partition) : rule === 'primary' ? reignOfPrimary(able, byId) : reignOf(able, byId, rule)
   const waitsFor = primaryIn({ reign, byId })?.group?.waitsFor

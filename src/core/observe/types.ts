@@ -305,8 +305,10 @@ export interface ClusterDerivation extends Omit<GroupDerivation, 'groupId' | 'st
   readonly shards?: ShardsDerivation
 }
 
-/** Proof that acknowledged data is lost. */
-export interface LostData {
+/** Proof that acknowledged data is lost: from what members have said of their logs, or as a member tells it (`lackedBy`). */
+export type LostData = CountedLoss | { readonly nodeId: string; readonly leaderId: string }
+
+export interface CountedLoss {
   /** Whose word proves it. */
   readonly nodeId: string
   /** The later leader that lacks what the member has committed; null where the member itself lacks what was on its own disk. */

@@ -157,6 +157,7 @@ export const ENGLISH = {
 
   'issue.node-failed': '{name} does not answer: {whyKey}.',
   'issue.data-lost.leader': 'Acknowledged writes are lost. {name} has {had} entries committed, and {leader}, a later leader, has only {has}.',
+  'issue.data-lost.told': 'Acknowledged writes are lost. {name} has committed entries that {leader}, a later leader, lacks.',
   'issue.data-lost.own': '{name} has lost data: it had {had} committed entries on its disk, and has only {has} now.',
   'issue.member-damaged': 'The data of {name} is damaged. It does not vote until it is refilled.',
   'issue.alarm.nospace': 'The database is full (alarm {alarm}); writes have stopped.',
@@ -243,8 +244,8 @@ export const ENGLISH = {
 
   'advice.check-node': 'Look at the process and its log on its host; start it again if it has ended.',
   'advice.check-old-primary': 'Look at the process and its log on its host. If it was the primary and another has taken over, start it only as a standby of that one.',
-  'advice.refill': 'Refill it from the others, in the Lab or with the command quorate cluster member refill.',
-  'advice.save-data': 'Stop writing to the cluster and copy the data folder of this member before anything else: it still holds what the others lost.',
+  'advice.refill': 'Refill it from the others, in the Lab or with the command quorate cluster member refill. If too few others are left for that, quorate cluster recover tells the way on.',
+  'advice.save-data': 'Stop writing to the cluster and copy the data folder of this member before anything else: it still holds what the others lost. Then replace the member.',
   'advice.replace-member': 'Replace it: neither what it acknowledged nor how it voted can be relied on. Then look for what was lost.',
   'advice.check-credentials': 'Enter the credentials again.',
   'advice.check-tunnel': 'Check the SSH connection to the host.',

@@ -17,6 +17,7 @@ function observedRole(state: RaftState): Role {
 export function describe(state: RaftState): GroupObservation {
   const { log } = state
   const isLeader = state.role === 'leader'
+  const lackedBy = state.contradicted?.committed === log.committed ? state.contradicted.by : null
   const observed: LogObservation = {
     firstAvailable: position(state, log.firstIndex), last: position(state, log.lastIndex), persisted: position(state, log.persisted),
     committed: position(state, log.committed), applied: position(state, log.applied),
@@ -28,10 +29,12 @@ export function describe(state: RaftState): GroupObservation {
     groupId: state.config.groupId,
     role: observedRole(state),
     fence: { kind: 'raft-term', value: BigInt(state.term) },
-    leaderId: state.leaderId,
+    // A member that can take no entry of the leader follows nobody.
+    leaderId: lackedBy === null ? state.leaderId : null,
     members: observedMembers(state.placed.configuration),
     log: observed,
     peers: isLeader ? [...state.peers.values()].map((progress) => describePeer(state, progress)) : [],
+    ...(lackedBy !== null && { lackedBy }),
   }
 }
 

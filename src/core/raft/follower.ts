@@ -17,7 +17,10 @@ export function receiveAppend(state: RaftState, from: string, request: AppendReq
   if (state.installing !== null) return
   state.leaderCommit = Math.max(state.leaderCommit, request.commit)
   const { log } = state
-  if (request.prevIndex < log.committed) {
+  if (log.isContradictedBy(request)) {
+    // It gives no answer: an acknowledgement would be false, and a refusal would bring the same entries again at once.
+    state.contradicted = { by: from, committed: log.committed }
+  } else if (request.prevIndex < log.committed) {
     // An old message: everything up to the commit index is known to agree.
     acknowledge(state, from, log.committed)
   } else if (log.accept(request)) {

@@ -255,3 +255,24 @@ describe('a member whose log ends before what it had acknowledged', () => {
     expect(b.machine.status().committedIndex).toBe(lastIndex)
   })
 })
+
+describe('a member that has committed what a later leader lacks', () => {
+  it.each(['before', 'among'])('says so and acknowledges nothing, where the other term stands %s the entries that are sent', (where) => {
+    const group = led()
+    group.run(3)
+    const b = group.node('b')
+    const { term, committedIndex: index } = b.machine.status()
+    const hears = (sentTerm: number) => {
+      const before = group.sent.length
+      const place = where === 'before' ? { prevIndex: index, prevTerm: sentTerm, entries: [] } : { prevIndex: index - 1, prevTerm: term, entries: [{ index, term: sentTerm, kind: 'no-op' as const, data: new Uint8Array() }] }
+      b.machine.receive('c', encodeMessage({ kind: 'append-request', term: term + 1, commit: 0, ...place }))
+      b.flush()
+      b.sync()
+      b.flush()
+      const { lackedBy, leaderId } = b.machine.describe()
+      return { lackedBy, leaderId, answers: group.sent.length - before }
+    }
+    expect(hears(term)).toEqual({ lackedBy: undefined, leaderId: 'c', answers: 1 })
+    expect(hears(term + 1)).toEqual({ lackedBy: 'c', leaderId: null, answers: 0 })
+  })
+})

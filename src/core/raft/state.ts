@@ -96,6 +96,8 @@ export class RaftState {
   base: LogBase | null = null
   /** The largest commit index that a leader was heard to have. */
   leaderCommit = 0
+  /** A leader sent other entries than those that were committed here. That holds until the commit index moves on, as by its snapshot. */
+  contradicted: { readonly by: string; readonly committed: number } | null = null
   /** In force is a configuration without this node that was in one before: to be told once it is committed. */
   isRemovalPending = false
   #wasMember: boolean

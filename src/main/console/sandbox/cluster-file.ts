@@ -68,6 +68,8 @@ const schema = v.object({
       refills: v.exactOptional(v.literal(true)),
       /** It was given up: the others go on without it, so it must not start again. */
       lost: v.exactOptional(v.literal(true)),
+      /** A later leader that lacked what it had committed. So its data is not that of the others, until it is replaced. */
+      lackedBy: v.exactOptional(node.entries.nodeId),
       /** The members there were when it joined, itself included; absent of a founder. */
       among: v.exactOptional(members),
     })),

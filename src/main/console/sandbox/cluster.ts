@@ -17,6 +17,7 @@ import type { MemberFolder } from './credentials'
 import { clearMember, formerPlaces, stopOnHosts } from './clearing'
 import { describeCluster, isSilent } from './cluster-state'
 import { Controls, type ControlCode } from './controls'
+import { Divergence } from './divergence'
 import { faultsWithout, LIE, lieFaults, NODE_FAULT, nodeFaults, type LieInForce, type LinkFaultInForce } from './faults-in-force'
 import { asAnswered, leadershipOrder } from './leadership'
 import { SANDBOX_LIMITS } from './limits'
@@ -36,6 +37,7 @@ type FileNode = ClusterFile['nodes'][number]
 export class Cluster {
   readonly options: ClusterOptions
   readonly operations: Runner
+  readonly divergence: Divergence = new Divergence(this)
   private remembered: ClusterFile
   private readonly nodes = new Map<string, { readonly node: Node; readonly poll: NodePoll }>()
   private readonly latest = new Map<string, NodeObservation>()
@@ -363,7 +365,7 @@ export class Cluster {
 
   private observed(said: NodeObservation): void {
     if (!this.nodes.has(said.nodeId)) return
-    const observation = said.alarms.length === 0 ? said : { ...said, alarms: this.proofs.judged(said) }
+    const observation = this.divergence.judged(said.alarms.length === 0 ? said : { ...said, alarms: this.proofs.judged(said) })
     const wasSilent = isSilent(this.latest.get(said.nodeId))
     this.latest.set(observation.nodeId, observation)
     if (wasSilent !== isSilent(said)) this.options.onState(this.remembered.clusterId)

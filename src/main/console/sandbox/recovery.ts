@@ -90,8 +90,9 @@ async function goOnWith(cluster: Cluster, nodeId: string, lastIndex: number, sta
   // Tells them the new lineage before any index is used again.
   for (const each of staying) cluster.node(each)?.applyAddresses()
   const forced = await node.restartForced({ forced: { members, lastIndex } })
+  if (forced.ok) cluster.divergence.prevails(nodeId)
   // It runs on as it was: nothing was changed.
-  if (!forced.ok) await node.start()
+  else await node.start()
   return forced
 }
 
