@@ -15,9 +15,10 @@ const missing = computed(() => {
   const groups = [...lost.value, ...(props.shards.configuration.state === 'lost' ? [props.shards.configuration] : [])]
   return [...new Set(groups.flatMap(({ members }) => members.filter(({ role }) => typeof role !== 'string').map(({ nodeId }) => nodeId)))].sort()
 })
+const damaged = computed(() => missing.value.filter((nodeId) => props.sandbox.processes.value.get(nodeId) === 'damaged'))
 const cures = computed(() => missing.value.flatMap((nodeId) => {
   const state = props.sandbox.processes.value.get(nodeId)
-  return (state === undefined ? [] : actionsFor(state)).filter((action) => action === 'start' || action === 'resume').map((action) => ({ nodeId, action }))
+  return (state === undefined || state === 'damaged' ? [] : actionsFor(state)).filter((action) => action === 'start' || action === 'resume').map((action) => ({ nodeId, action }))
 }))
 const title = computed(() => (lost.value.length === 0 ? t('shards.stopped.configuration') : t('shards.stopped.title', { groups: lost.value.map(({ id }) => id).join(', ') }, lost.value.length)))
 const cure = (): void => cures.value.forEach(({ nodeId, action }) => void props.sandbox.node(nodeId, action))
@@ -26,6 +27,7 @@ const cure = (): void => cures.value.forEach(({ nodeId, action }) => void props.
 <template>
   <Notice v-if="missing.length > 0" class="strip" severity="critical" :title="title">
     {{ t('shards.stopped.text', { names: missing.join(', ') }, missing.length) }}
+    <template v-if="damaged.length > 0">{{ t('shards.stopped.damaged', { names: damaged.join(', ') }, damaged.length) }}</template>
     <template v-if="cures.length > 0 && sandbox.canAct.value" #actions>
       <Button size="s" variant="primary" :busy="missing.some((nodeId) => sandbox.busy.value.has(nodeId))" @press="cure">
         <template #icon><Play :size="12" aria-hidden="true" /></template>{{ t('shards.stopped.start', { names: cures.map(({ nodeId }) => nodeId).join(', ') }) }}

@@ -13,7 +13,7 @@ const { t } = useI18n()
 const lies = computed(() => new Map(props.faults.flatMap(({ fault }) => (fault.kind === 'lying' ? [[fault.nodeId, fault.lie] as const] : []))))
 const behaviourOf = (id: string): Behaviour => lies.value.get(id) ?? 'honest'
 const tolerated = computed(() => failuresTolerated('byzantine', props.members.length))
-const counts = computed(() => ({ liars: lies.value.size, f: tolerated.value, voters: props.members.length }))
+const counts = computed(() => ({ liars: new Set([...lies.value.keys(), ...props.proven]).size, f: tolerated.value, voters: props.members.length }))
 const options = computed(() => BEHAVIOURS.map((value) => ({ value, text: t(`lab.lies.behaviours.${value}`) })))
 </script>
 

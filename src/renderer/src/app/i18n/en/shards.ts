@@ -18,6 +18,7 @@ export default {
     stopped: {
       title: 'Group {groups} has lost its majority. | Groups {groups} have lost their majority.', configuration: 'The configuration group has lost its majority.', start: 'Start {names}',
       text: '{names} does not answer. With a majority, all that waits goes on by itself. | {names} do not answer. With a majority, all that waits goes on by itself.',
+      damaged: '{names} is damaged and cannot start. If too few others come back, recover the cluster under Options in the Lab. | {names} are damaged and cannot start. If too few others come back, recover the cluster under Options in the Lab.',
     },
     table: {
       note: 'the bound is 10 % above the mean', add: 'Add a group…', balance: 'Balance…', move: 'Move…', moveHere: 'Move slots here…', remove: 'Remove…', consensus: 'Show its consensus', actions: 'Actions for group {group}',

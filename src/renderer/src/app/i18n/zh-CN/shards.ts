@@ -16,7 +16,7 @@ export default {
       owned: '组 {group} 拥有 {n} 个槽位。', unreachable: '该组重新有领导者之前无法读写。', moves: '正在迁往组 {group}。', willMove: '将迁往组 {group}。',
       legend: { owns: '拥有槽位', moves: '正在迁移', comes: '将要迁移', stopped: '无法写入' },
     },
-    stopped: { title: '组 {groups} 已失去多数。', configuration: '配置组已失去多数。', start: '启动 {names}', text: '{names} 没有应答。恢复多数后，等待中的操作会自行继续。' },
+    stopped: { title: '组 {groups} 已失去多数。', configuration: '配置组已失去多数。', start: '启动 {names}', text: '{names} 没有应答。恢复多数后，等待中的操作会自行继续。', damaged: '{names} 已损坏，无法启动。如果能恢复的其他成员太少，请在实验室的“选项”中恢复该集群。' },
     table: {
       note: '上限为平均值加一成', add: '添加组…', balance: '均衡…', move: '迁移…', moveHere: '将槽位迁到此组…', remove: '移除…', consensus: '查看其共识', actions: '组 {group} 的操作',
       group: '组', slots: '槽位', bound: '上限 {n}', keys: '键', size: '大小', writes: '写入/秒', short: '缺 {n} 个', configuration: '配置组', keeps: '保存槽位表和锁',
