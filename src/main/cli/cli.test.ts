@@ -105,6 +105,11 @@ const moment: ClusterMoment = {
 const identity = { target: 'etcd://a:1', id: 'cafe', name: 'etcd://a:1', engine: 'etcd 9.9' }
 
 describe('output', () => {
+  test('an accusation names the accused, and not only the member that raises it', () => {
+    const accusing = { ...moment, observations: [{ ...answering('a'), alarms: [{ code: 'misbehaviour', text: 'It lied.', about: 'b' }] }, answering('b')] }
+    expect(observationTable(identity, accusing, derive(accusing, 1_000))).toContain('name-a accuses name-b: misbehaviour: It lied.')
+  })
+
   test('JSON holds 64-bit numbers as text and unknown with its reason', () => {
     const told = JSON.parse(observationJson(identity, moment, derive(moment, 1_000))) as Record<string, unknown>
     expect(told).toMatchObject({

@@ -182,7 +182,9 @@ async function recover(name: string, { data, acceptLoss, restartTerms }: Sandbox
     const done = await connection.call('sandbox.recover', { clusterId: info.id, name }, { timeoutMs: CREATE_TIMEOUT_MS })
     if (!done.ok) return failed(done.error)
     const after = await describeAfter(connection, info)
-    return done.value.losses === undefined ? after : { ...after, stdout: printable([...describeLosses(done.value.losses), after.stdout].join('\n')) }
+    const { losses } = done.value
+    const givenUp = 'The cluster goes on without the lost members. Add others in their place with `quorate cluster member add`.'
+    return { ...after, stdout: printable([...(losses === undefined ? [] : describeLosses(losses)), givenUp, after.stdout].join('\n')) }
   })
 }
 
@@ -193,9 +195,12 @@ async function mustAccept(connection: ConsoleClient, info: ClusterInfo): Promise
   if (!possible.ok) return failed(possible.error)
   const lost = state.value.nodes.filter((node) => node.state !== 'running').map(({ nodeId }) => nodeId)
   const losses = state.value.shards && await connection.call('shards.losses', { clusterId: info.id })
+  const view = await connection.call('clusters.view', { clusterId: info.id })
+  const hasQuorum = losses === undefined ? view.ok && ['quorate', 'at-risk'].includes(view.value.derivation.state) : losses.ok && losses.value.groups.length === 0
+  if (hasQuorum) return failed({ code: 'still-quorate', message: `${info.name} has its quorum, so it needs no recovery.`, hint: 'Refill a damaged member, and replace one that is gone: see `quorate cluster member --help`.' })
   const inGroups = losses?.ok === true ? describeLosses(losses.value).map((line) => `\n  ${line}`).join('') : ''
   return failed({
     code: 'usage', message: `Writes that only ${lost.length === 0 ? 'the lost members' : lost.join(' and ')} hold would be lost for good, even acknowledged ones.${inGroups}`,
-    hint: 'Bring members back if they can come back. If they cannot, repeat this with --accept-loss.',
+    hint: 'Bring members back if they can come back. If they cannot, copy their folders: a recovery removes them, with all that is still intact in them. Then repeat this with --accept-loss.',
   })
 }

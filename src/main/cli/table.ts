@@ -122,7 +122,7 @@ export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment
   if (derivation.store) lines.push('', 'Replication', ...storeLines(derivation.store, nameOf))
   else if (derivation.lag.length > 0) lines.push('', `Replication${ofGroup}`, ...lagLines(derivation, nameOf, new Set(moment.observations.flatMap((each) => (each.reachability === 'ok' ? [each.nodeId] : [])))))
   lines.push(...slotLines(moment))
-  const alarms = moment.observations.flatMap((each) => each.alarms.map((alarm) => `  ${each.name}: ${alarm.code}: ${alarm.text}`))
+  const alarms = moment.observations.flatMap((each) => each.alarms.map((alarm) => `  ${each.name}${alarm.about === undefined ? '' : ` accuses ${nameOf(alarm.about)}`}: ${alarm.code}: ${alarm.text}`))
   if (alarms.length > 0) lines.push('', 'Alarms', ...alarms)
   if (derivation.disagreements.length > 0) {
     lines.push('', `Disagreements${ofGroup}`)

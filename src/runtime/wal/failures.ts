@@ -23,7 +23,7 @@ export function storageFailure(error: unknown, doing: string): Failure<'no-space
 
 export const corrupt = (where: string, what: string): Result<never, 'corrupt'> => fail(
   'corrupt', `The log is damaged: ${what} (${where}).`,
-  'Acknowledged writes may be missing on this member. Refill it from the others, which removes its folder: copy that first if you want to look into it.',
+  'Acknowledged writes may be missing on this member. Refill it from the others (`quorate cluster member refill`), which removes its folder: copy that first if you want to look into it.',
 )
 
 export function errorCode(error: unknown): string {
