@@ -4,6 +4,8 @@ export const STAMPS_PER_MS = 1000
 export const CLOCK_AHEAD_MS_MAX = 500
 /** Wall time counts up to the year 2200, which leaves room to count on within the safe integers. */
 const WALL_MS_MAX = 7_258_118_400_000
+/** How far the stamp of a session may be ahead of all wall clocks: more than any wrong time zone. */
+const SESSION_AHEAD_MS_MAX = 24 * 3_600_000
 
 export class HybridClock {
   /** The highest stamp that was seen or given. */
@@ -16,6 +18,12 @@ export class HybridClock {
 
   see(stamp: number): void {
     if (stamp > this.last) this.last = stamp
+  }
+
+  /** Sees a stamp that a client may have invented; returns false if it is too far ahead. The limit rests on wall time, so many small steps get no further. */
+  seeClaimed(stamp: number, wallMs: number): boolean {
+    if (stamp <= Math.min(wallMs + SESSION_AHEAD_MS_MAX, WALL_MS_MAX) * STAMPS_PER_MS) this.see(stamp)
+    return stamp <= this.last
   }
 
   next(wallMs: number): number {

@@ -90,16 +90,16 @@ export class StoreGroup<Machine extends StoreMachine> {
     return outcome.kind === 'answered' ? present(decodeReply(outcome.reply), 'a reply') : outcome
   }
 
-  operate(id: string, operation: SingleOperation, level: Level = 'eventual'): string {
-    return this.#ask(id, 'command', encodeCommand({ kind: 'once', clientId: '0'.repeat(16), after: 0, operation }), level).kind
+  operate(id: string, operation: SingleOperation, level: Level = 'eventual', after = EMPTY_VECTOR): string {
+    return this.#ask(id, 'command', encodeCommand({ kind: 'once', clientId: '0'.repeat(16), after: 0, operation }), level, after).kind
   }
 
   query(id: string, query: Query, level: Level = 'eventual', after = EMPTY_VECTOR): Reply | StoreOutcome {
     return this.#ask(id, 'query', encodeQuery(query), level, after)
   }
 
-  put(id: string, key: string, value: string, level?: Level): string {
-    return this.operate(id, { kind: 'put', key, value: utf8Encode(value) }, level)
+  put(id: string, key: string, value: string, level?: Level, after = EMPTY_VECTOR): string {
+    return this.operate(id, { kind: 'put', key, value: utf8Encode(value) }, level, after)
   }
 
   /** Returns the value, the siblings, or the reason for the failure. */

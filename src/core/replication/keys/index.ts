@@ -7,4 +7,4 @@ export {
 export { Keys } from './keys'
 export { CONFLICTS_OPTION } from './option'
 export { readRequest, type Write } from './requests'
-export { KeyStore, warnOfClock, warnOfStranger } from './store'
+export { followSession, KeyStore, warnOfClock, warnOfStranger } from './store'

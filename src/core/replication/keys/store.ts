@@ -1,6 +1,6 @@
 /** What the machines of both kinds do alike: their state as the driver sees it, and their alarms. */
 import { fail, ok, type ByteReader, type Result } from '../../base'
-import { CLOCK_AHEAD_MS_MAX } from '../../clock'
+import { CLOCK_AHEAD_MS_MAX, type HybridClock } from '../../clock'
 import type { LogRecord, StoreConfig, StoreOutput } from '../../machine'
 import { ALARM_CODES } from '../../observation'
 import { BARE, decodeQuery, encodeReply, openSnapshot, SnapshotWriter } from '../../statemachine'
@@ -40,6 +40,20 @@ export abstract class KeyStore {
   hash(): string {
     return this.member.replica.keys.hash()
   }
+}
+
+interface Clocked {
+  readonly config: StoreConfig
+  readonly replica: { readonly clock: HybridClock }
+  readonly peers: ReadonlyMap<string, { readonly said: { readonly wallMs: number } | null }>
+}
+
+/**
+ * Brings the clock up to the stamp of a session that wants to write. Returns false if no known wall clock explains the stamp. The write must then wait:
+ * a true stamp arrives with the write that carries it, and an invented one never does.
+ */
+export function followSession({ config, replica: { clock }, peers }: Clocked, stamp: number): boolean {
+  return stamp <= clock.last || clock.seeClaimed(stamp, Math.max(config.wallMs(), ...Array.from(peers.values(), ({ said }) => said?.wallMs ?? 0)))
 }
 
 /** Raises an alarm if the wall time that a peer has just told is too far ahead. */

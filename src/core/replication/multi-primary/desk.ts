@@ -1,8 +1,8 @@
 /** The requests of clients. Each is answered from this member's own state, once that covers the position of its session. */
-import { coversAll, EMPTY_VECTOR, HybridClock, memberOf, missing, numberOf, vectorOf, type Vector } from '../../clock'
+import { coversAll, EMPTY_VECTOR, memberOf, numberOf, vectorOf, type Vector } from '../../clock'
 import { POSITION_STAMP, type StoreOutcome, type StoreRequest } from '../../machine'
 import { BARE, encodeReply } from '../../statemachine'
-import { changeOf, nameChanged, readRequest, replyTo, type Write } from '../keys'
+import { changeOf, followSession, nameChanged, readRequest, replyTo, type Write } from '../keys'
 import type { Member } from './member'
 import type { Have } from './messages'
 import { stageOf } from './roster'
@@ -72,14 +72,14 @@ export class Desk {
   #write({ operation, by }: Write, seenStamp: number): StoreOutcome | null {
     const member = this.#member
     if (!member.prepareToWrite()) return null
-    const { keys, applied, writer, clock } = member.replica
+    const { keys, applied, writer } = member.replica
     const name = nameChanged(operation)
     const before = keys.get(name)
     const change = changeOf(before, operation, writer, keys.rules)
     if (typeof change === 'string') return this.#answered(BARE[change])
     // The versions that a write replaces are among its causes.
     if (change.kind === 'write' && change.seen && !coversAll(applied, change.seen)) return null
-    if (HybridClock.isPossible(seenStamp, missing(EMPTY_VECTOR, applied))) clock.see(seenStamp)
+    if (!followSession(member, seenStamp)) return null
     return this.#answered(encodeReply(replyTo(before, change, keys.rules)), vectorOf([member.write(name, change, by)]))
   }
 

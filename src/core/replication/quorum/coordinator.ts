@@ -2,10 +2,10 @@
  * Carries out the requests that this member was asked, each in up to two rounds: ask R members, then store at W. The coordinator merges every answer
  * into its own replica and counts itself in both rounds: nothing that it says leaves before its own disk holds it.
  */
-import { coversAll, EMPTY_VECTOR, HybridClock, join, numberOf, type Vector } from '../../clock'
+import { coversAll, EMPTY_VECTOR, join, numberOf, type Vector } from '../../clock'
 import { POSITION_STAMP, type StoreOutcome, type StoreRequest } from '../../machine'
 import { BARE, encodeReply, type Query, type Reply } from '../../statemachine'
-import { changed, changeOf, keyOf, nameAsked, nameChanged, nameOf, openContext, readRequest, replyTo, type Write } from '../keys'
+import { changed, changeOf, followSession, keyOf, nameAsked, nameChanged, nameOf, openContext, readRequest, replyTo, type Write } from '../keys'
 import { needsMeeting, setsMeet } from './description'
 import type { Hints } from './hints'
 import type { Member } from './member'
@@ -58,9 +58,9 @@ export class Coordinator {
     if (![...request.after.keys()].every((id) => member.isMember(id))) return this.#end(request, { kind: 'other-lineage' })
     if (!member.isServing) return this.#end(request, { kind: 'not-yet' })
     if (this.#bytes > ROUNDS_BYTES_MAX) return this.#end(request, { kind: 'busy' })
-    if (HybridClock.isPossible(stamp, 0)) member.replica.clock.see(stamp)
-    if (asked.kind === 'write') this.#prepare(request, asked)
-    else this.#query(request, asked.query)
+    if (asked.kind === 'query') this.#query(request, asked.query)
+    else if (followSession(member, stamp)) this.#prepare(request, asked)
+    else this.#end(request, { kind: 'not-yet' })
   }
 
   /** The states of an answer are merged already. */

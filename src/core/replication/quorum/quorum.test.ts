@@ -188,6 +188,16 @@ describe('an impossible frame', () => {
     expect(group.alarms.has('unknown-member')).toBe(refusal === 'unknown-member')
   })
 
+  test('is not what a member says whose clock is beyond the last year that counts', () => {
+    const group = new Group()
+    group.aheadMs.set('n1', 8e12)
+    group.cutOff('n1')
+    group.put('n1', 'k', 'first')
+    group.put('n1', 'k', 'second')
+    group.heal()
+    expect([group.get('n2', 'k'), group.events]).toEqual(['second', []])
+  })
+
   test('that invents writes of a third member does not swallow its later ones', () => {
     const group = new Group()
     group.at('n1').receive('n2', encodeMessage(group.at('n2').member.life, store('n3', 1_000)))

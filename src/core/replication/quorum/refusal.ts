@@ -9,7 +9,7 @@ import { bytesOf } from './replica'
 
 /** More than seven members can fill one key with, and less than a record or a frame holds. */
 const STATE_BYTES_MAX = 6 * 1024 * 1024
-/** How far a stamp that no wall clock can have given may be ahead of this member's clock. */
+/** How far a stamp may be ahead of the last wall time that counts, or of this member's clock. */
 const STAMPS_RISE_MAX = 2 ** 32
 
 /** Returns every claim of a message about the numbers of writes. */
@@ -28,7 +28,7 @@ export function refusalOf(member: Member, message: Message, vectors: readonly Ve
       if (number > numberOf(replica.holds, id) + INDEXES_RISE.atOnce) return 'index-out-of-reach'
     }
   }
-  const isPossible = (stamp: number): boolean => HybridClock.isPossible(stamp, 0) || stamp <= replica.clock.last + STAMPS_RISE_MAX
+  const isPossible = (stamp: number): boolean => HybridClock.isPossible(stamp, STAMPS_RISE_MAX) || stamp <= replica.clock.last + STAMPS_RISE_MAX
   if (message.kind === 'have') {
     if (!isWithinReach(message.yourLife, member.life) || !isPossible(message.stamp)) return 'epoch-out-of-reach'
     return coversAll(message.holds, message.floor) ? null : 'contradiction'
