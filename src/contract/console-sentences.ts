@@ -39,7 +39,7 @@ export const CONSOLE_SENTENCES = {
   'event.members-add-witness': '{name} was added as a witness: it votes and keeps no data.',
   'event.members-remove': '{name} was removed from the members.',
   'event.members-promote': '{name} was made a voter.',
-  'event.members-given-up': 'An operator gave up the acknowledged writes that only {name} held, if there were any.',
+  'event.members-given-up': 'An operator gave up the acknowledged writes that {name} held and no whole member has, if there were any.',
   'event.members-refill': '{name} starts again with an empty log and is filled from the others.',
   'event.members-replace': '{name} joins to take the place of {old}: it catches up as a learner, then the two are swapped.',
   'event.members-replaced': '{name} took the place of {old}, in one step.',

@@ -18,8 +18,9 @@ const PATIENCE_MS = 60_000
 const kinds = (...both: ProtocolName[]): ProtocolName[] => (process.env['KINDS'] === 'all' ? both : both.slice(0, 1))
 
 async function stage(wanted: Partial<NewCluster>) {
+  const folder = temporaryFolder()
   // A member that a busy machine has left out would spoil a story about who dies.
-  const { client } = await startConsole(temporaryFolder(), hasConfigurationGroup(wanted.protocol ?? 'raft') ? CALM : {})
+  const { client, service } = await startConsole(folder, hasConfigurationGroup(wanted.protocol ?? 'raft') ? CALM : {})
   const info = value(await client.call('sandbox.create', { name: 'Story', nodes: 3, ...wanted }))
   const clusterId = info.id
   const whole = () => untilState(client, clusterId, 'quorate')
@@ -29,7 +30,7 @@ async function stage(wanted: Partial<NewCluster>) {
   const act = (nodeId: string, action: 'kill' | 'start') => client.call('sandbox.node', { clusterId, nodeId, action })
   const ended = async () => value(await untilEnded(client, info))
   return {
-    client, clusterId, data, whole, act, ended, nodeOf,
+    client, service, folder, clusterId, data, whole, act, ended, nodeOf,
     soon: (ms = PATIENCE_MS) => data.cluster.nowMs() + ms,
     /** Waits until exactly so many members stand in the configuration, and returns them in order. */
     lineup: (count: number, without = '') => until(`${count} members in order`, PATIENCE_MS, async () => {
@@ -45,9 +46,9 @@ async function stage(wanted: Partial<NewCluster>) {
       await ended()
       data.cluster.setMembers((await stateOf(client, clusterId)).nodes.map(({ nodeId, address, port }) => ({ nodeId, host: address, port })))
     },
-    lose: async (nodeId: string, folder: string) => {
+    lose: async (nodeId: string, part: string) => {
       value(await act(nodeId, 'kill'))
-      rmSync(path.join((await nodeOf(nodeId)).directory, folder), { recursive: true })
+      rmSync(path.join((await nodeOf(nodeId)).directory, part), { recursive: true })
       await act(nodeId, 'start')
       await until(`${nodeId} is damaged`, PATIENCE_MS, async () => (await nodeOf(nodeId)).state === 'damaged')
     },
@@ -180,6 +181,29 @@ test('multi-primary: a member that is down goes only if the operator gives up it
   }
   await change({ kind: 'remove', nodeId: 'n3', acceptLoss: true })
   await expect.poll(async () => (await eventsOf(client)).find(({ sentence }) => sentence.key === 'event.members-given-up')).toMatchObject({ nodeId: 'n3', severity: 'critical' })
+})
+
+test('quorum: while W members are damaged or being filled, a refill has to give up writes, also under the next console', async () => {
+  const { client, service, folder, clusterId, lose, change } = await stage({ protocol: 'quorum' })
+  const expectRefused = async (by: typeof client, nodeId: string) => {
+    expect(await by.call('sandbox.member', { clusterId, change: { kind: 'refill', nodeId } })).toMatchObject({ error: { code: 'may-lose-writes', message: expect.stringContaining('n1, n2') as string } })
+  }
+  await lose('n1', 'identity.json')
+  await lose('n2', 'identity.json')
+  await Promise.all([expectRefused(client, 'n1'), expectRefused(client, 'n2')])
+  await change({ kind: 'refill', nodeId: 'n1', acceptLoss: true })
+  await expect.poll(async () => (await eventsOf(client)).find(({ sentence }) => sentence.key === 'event.members-given-up')).toMatchObject({ nodeId: 'n1', severity: 'critical' })
+  await expectRefused(client, 'n2')
+  await service.stop()
+  const next = (await startConsole(folder)).client
+  await until('n2 is damaged again', PATIENCE_MS, async () => {
+    await next.call('sandbox.start', { clusterId })
+    const { phase, nodes } = await stateOf(next, clusterId)
+    return phase === 'running' && nodes[1]?.state === 'damaged'
+  })
+  await expectRefused(next, 'n2')
+  value(await next.call('sandbox.member', { clusterId, change: { kind: 'refill', nodeId: 'n2', acceptLoss: true } }))
+  await untilState(next, clusterId, 'quorate')
 })
 
 test('impossible settings start nothing, and a cluster of an unknown kind is named and left alone', async () => {

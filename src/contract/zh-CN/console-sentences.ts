@@ -37,7 +37,7 @@ export default {
   'event.members-add-witness': '{name} 已作为见证者加入：它投票但不保存数据。',
   'event.members-remove': '{name} 已被移出成员。',
   'event.members-promote': '{name} 已成为投票成员。',
-  'event.members-given-up': '操作员放弃了只有 {name} 持有的已确认写入（如果有）。',
+  'event.members-given-up': '操作员放弃了 {name} 持有、而任何完好成员都没有的已确认写入（如果有）。',
   'event.members-refill': '{name} 以空日志重新启动，并由其他成员填充。',
   'event.members-replace': '{name} 加入以接替 {old}：先作为学习者追赶进度，然后两者一步互换。',
   'event.members-replaced': '{name} 已一步接替 {old}。',

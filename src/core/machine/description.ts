@@ -75,8 +75,8 @@ export interface ProtocolDescription {
   readonly mayLie: boolean
   /** True: every member takes writes, and no log orders them. */
   readonly leaderless?: boolean
-  /** True if a group with these options and this many members acknowledges writes that only one disk holds. */
-  readonly acknowledgesAlone?: (options: Readonly<Partial<Record<string, OptionValue>>>, members: number) => boolean
+  /** Returns how few disks may hold an acknowledged write. Left out if the group itself refuses a change of members that could lose one. */
+  readonly copiesMin?: (options: Readonly<Partial<Record<string, OptionValue>>>, members: number) => number
   /** True: one member on an older copy of its folder could overwrite what the others hold, so it does not start (ADR 12). */
   readonly refusesOldCopies?: boolean
   /** True: a Raft group in the same processes says who belongs. Witnesses vote in that group alone. */

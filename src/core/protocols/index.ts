@@ -59,6 +59,16 @@ export function offersLevel(protocol: ProtocolName, level: Level, options: Proto
 /** The levels that such a cluster gives, the strongest first. */
 export const levelsOf = (protocol: ProtocolName, options: ProtocolOptions, members: number): readonly Level[] => LEVELS.filter((level) => offersLevel(protocol, level, options, members).ok)
 
+/**
+ * Returns the members that may be the only holders of an acknowledged write that is lost with the disk of `nodeId`; none if no write is at risk.
+ * `isWhole`: the member answers and is not being filled. A member that is merely down may turn out to be damaged.
+ */
+export function soleHolders(protocol: ProtocolName, options: ProtocolOptions, members: readonly { readonly id: string; readonly isWhole: boolean }[], nodeId: string): readonly string[] {
+  const copies = PROTOCOLS[protocol].copiesMin?.(options, members.length) ?? Infinity
+  const holders = members.filter(({ id, isWhole }) => id === nodeId || (copies > 1 && !isWhole)).map(({ id }) => id)
+  return holders.length >= copies ? holders : []
+}
+
 export const hasConfigurationGroup = (protocol: ProtocolName): boolean => PROTOCOLS[protocol].configurationGroup === true
 
 /** What a cluster is made of. `nodes` hold the data; `witnesses` only vote in the configuration group. */

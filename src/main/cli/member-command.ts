@@ -93,7 +93,7 @@ ${EXIT_CODES_HELP}`)
 interface MemberOptions extends SandboxOptions, CommonOptions {
   readonly acceptLoss?: boolean
 }
-const lossOption = (): Option => new Option('--accept-loss', 'multi-primary, and quorum with W = 1: give up the writes that only this member holds, if it is down')
+const lossOption = (): Option => new Option('--accept-loss', 'multi-primary and quorum: give up the writes that only members hold which are down or being filled')
 const lossIn = ({ acceptLoss }: MemberOptions) => (acceptLoss === true ? { acceptLoss } : {})
 
 interface OnHost extends MemberOptions {

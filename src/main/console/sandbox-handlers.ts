@@ -228,7 +228,7 @@ function memberHandlers({ sandbox, hosts, registry, onEvent, nowMs, onWanted }: 
       const host = 'host' in change && change.host !== undefined ? await hosts.find(change.host.name, { address: change.host.address ?? null, config: sshConfig ?? null, acceptNew, allowCommands }) : null
       if (host?.ok === false) return host
       const cluster = sandbox.cluster(clusterId)
-      const givenUp = cluster && 'nodeId' in change && risksWrites(cluster, change.nodeId) ? change.nodeId : null
+      const givenUp = cluster && 'acceptLoss' in change && change.acceptLoss && risksWrites(cluster, change.nodeId) ? change.nodeId : null
       const changed = await sandbox.changeMembers(clusterId, change, host?.value)
       if (changed.ok && givenUp !== null) onEvent(consoleEvent('operation-members-changed', 'event.members-given-up', { atMs: nowMs(), clusterId, nodeId: givenUp, severity: 'critical' }, { name: givenUp }))
       // In a sharded cluster these have only begun. Their end is the event.

@@ -4,7 +4,7 @@ import { CONFLICTS_OPTION } from '../keys/option'
 export const MULTI_PRIMARY = {
   title: 'Multi-primary', sizes: [1, 3, 5, 7], mayLie: false, leaderless: true, easyRatePerSecond: 200, members: ['voter'], epoch: 'configuration', roles: {},
   options: { conflicts: { ...CONFLICTS_OPTION, default: 'siblings' }, snapshotAfterEntries: LEADER_OPTIONS.snapshotAfterEntries },
-  acknowledgesAlone: () => true,
+  copiesMin: () => 1,
   unsupported: {
     'transfer-leadership': { message: 'A multi-primary cluster has no leader.', hint: 'Send requests to any member.' },
     'recover': { message: 'A multi-primary cluster needs no forced recovery.', hint: 'Remove or replace the members that are lost.' },

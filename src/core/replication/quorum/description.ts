@@ -30,7 +30,7 @@ export const needsMeeting = (level: Level): boolean => level === 'strong' || lev
 
 export const QUORUM = {
   title: 'Quorum', sizes: [1, 3, 5, 7], mayLie: false, leaderless: true, easyRatePerSecond: 200, members: ['voter'], epoch: 'configuration', roles: {}, options: OPTIONS,
-  refusesOldCopies: true, acknowledgesAlone: (options, members) => quorumsOf(quorumOptionsOf(options), members).write === 1,
+  refusesOldCopies: true, copiesMin: (options, members) => quorumsOf(quorumOptionsOf(options), members).write,
   unsupported: {
     'change-members': { message: 'The members of a quorum cluster are fixed when it is created.', hint: 'Refill a member that lost its disk, or create another cluster.' },
     'transfer-leadership': { message: 'A quorum cluster has no leader.', hint: 'Send requests to any member.' },

@@ -131,6 +131,19 @@ describe('a member that lost its disk', () => {
     expect([group.get('n1', 'k'), group.at('n1').member.number]).toEqual(['acknowledged', 2])
   })
 
+  test('waits for the one whole holder, though a second member that is being filled has answered', () => {
+    const group = new Group({ read: 1, write: 3 })
+    group.put('n1', 'k', 'acknowledged')
+    group.cutOff('n3')
+    for (const id of ['n1', 'n2']) group.start(id, [])
+    group.wait()
+    group.passes = ({ from, kind }) => from !== 'n3' || kind === 'have'
+    group.wait()
+    expect(['n1', 'n2'].map((id) => group.at(id).describe().refill)).toEqual(['others', 'others'])
+    group.heal()
+    expect([group.get('n1', 'k'), group.get('n2', 'k')]).toEqual(['acknowledged', 'acknowledged'])
+  })
+
   test('and runs on an old copy may use a number twice: all keep the later write and raise an alarm', () => {
     const group = new Group()
     const copy = group.at('n1').snapshot()

@@ -2,7 +2,7 @@
 import type { Result } from '../../../core/base'
 import { fail, ok, present } from '../../../core/base'
 import type { MemberChange, MemberKind } from '../../../core/machine'
-import { PROTOCOLS } from '../../../core/protocols'
+import { PROTOCOLS, soleHolders } from '../../../core/protocols'
 import type { Cluster } from './cluster'
 import type { ClusterFile, ClusterFileMember } from './cluster-file'
 import { patiently, type ControlCode } from './controls'
@@ -77,11 +77,15 @@ export function memberAddress(cluster: Cluster, nodeId: string): string {
   return `${host}:${port}`
 }
 
-/** True if the member may hold the only copy of acknowledged writes, and cannot hand them on. */
-export function risksWrites(cluster: Cluster, nodeId: string): boolean {
+/** Returns the members that may be the only holders of acknowledged writes that this one cannot hand on; none if no write is at risk. */
+export function holdersAtRisk(cluster: Cluster, nodeId: string): readonly string[] {
   const state = cluster.node(nodeId)?.state
-  return state !== 'running' && state !== 'paused' && PROTOCOLS[cluster.protocol].acknowledgesAlone?.(cluster.file.options ?? {}, cluster.file.nodes.length) === true
+  if (state === 'running' || state === 'paused') return []
+  const isWhole = (id: string): boolean => cluster.observation(id)?.groups.some(({ refill }) => refill === undefined) === true
+  return soleHolders(cluster.protocol, cluster.file.options ?? {}, cluster.file.nodes.map(({ nodeId: id }) => ({ id, isWhole: isWhole(id) })), nodeId)
 }
+
+export const risksWrites = (cluster: Cluster, nodeId: string): boolean => holdersAtRisk(cluster, nodeId).length > 0
 
 /** Without `acceptLoss` a member that dies meanwhile counts as running, so the group keeps it. */
 export const removalOf = (cluster: Cluster, id: string, acceptLoss = false): MemberChange =>

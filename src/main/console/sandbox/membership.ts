@@ -13,7 +13,7 @@ import type { Place } from '../hosts'
 import type { Cluster } from './cluster'
 import { placeSchema } from './cluster-file'
 import { patiently, type ControlCode } from './controls'
-import { addMember, memberAddress, nextNode, removeMember, risksWrites, type Changed, type MemberCode } from './joining'
+import { addMember, holdersAtRisk, memberAddress, nextNode, removeMember, type Changed, type MemberCode } from './joining'
 import { refillInPlace } from './refill'
 import { replacement, swapOf } from './replacement'
 import { committedAmong, hasCaughtUp } from './rollout-rules'
@@ -34,9 +34,8 @@ export async function changeMembers(cluster: Cluster, change: SandboxMemberChang
   if (!possible.ok) return possible
   const decided = change.kind === 'refill' ? await mayRefill(cluster, change.nodeId) : await mayDecide(cluster)
   if (!decided.ok) return decided
-  if (change.kind !== 'add' && change.kind !== 'promote' && change.acceptLoss !== true && risksWrites(cluster, change.nodeId)) {
-    return fail('may-lose-writes', `${change.nodeId} is down, and may hold the only copy of acknowledged writes.`, 'Bring it back first. If it cannot come back, repeat this with --accept-loss.')
-  }
+  const holders = change.kind === 'add' || change.kind === 'promote' || change.acceptLoss === true ? [] : holdersAtRisk(cluster, change.nodeId)
+  if (holders.length > 0) return mayLoseWrites(holders)
   if (change.kind === 'replace' || (change.kind === 'refill' && changeable.ok)) return cluster.operations.start(replacement(cluster, { ...swapOf(cluster, change.nodeId, host), ...(change.acceptLoss && { acceptLoss: true }) }))
   if (change.kind === 'add') return cluster.operations.start(memberChange(cluster, { kind: 'add', by: nextNode(cluster), member: change.member ?? 'voter', ...(host && { host }) }))
   if (change.kind === 'remove') return cluster.operations.start(memberChange(cluster, change))
@@ -77,14 +76,21 @@ async function mayDecide(cluster: Cluster): Promise<Result<null, MemberCode>> {
 const bringBack = ({ protocol }: Cluster): string =>
   `Bring members back until a majority answers${hasConfigurationGroup(protocol) ? ', with one that was not left out' : ''}.${supported(protocol, 'recover').ok ? ' If they are lost for good, `quorate cluster recover NAME --accept-loss` goes on with what is left.' : ''}`
 
+const mayLoseWrites = (holders: readonly string[]) => (holders.length === 1
+  ? fail('may-lose-writes', `${holders.join()} is down, and may hold the only copy of acknowledged writes.`, 'Bring it back first. If it cannot come back, repeat this with --accept-loss.')
+  : fail('may-lose-writes', `${holders.join(', ')} are down or being filled, and may be the only holders of acknowledged writes.`, 'Bring one back whole first. If none can be, repeat this with --accept-loss.'))
+
 const isDamaged = (cluster: Cluster, nodeId: string): boolean => cluster.node(nodeId)?.state === 'damaged'
 const notDamaged = (nodeId: string) => fail('wrong-state', `${nodeId} is not damaged.`, 'To put another in its place all the same, replace it.')
 
 /** The group itself lets the new node in and the damaged one go, which takes a quorum without the damaged one: a process that does not run has no voice. */
 async function mayRefill(cluster: Cluster, nodeId: string): Promise<Result<null, MemberCode>> {
   if (!isDamaged(cluster, nodeId)) return notDamaged(nodeId)
-  // Nobody has to let it in: it waits by itself until it has heard enough of the others.
-  if (PROTOCOLS[cluster.protocol].leaderless === true) return ok(null)
+  if (PROTOCOLS[cluster.protocol].leaderless === true) {
+    // Nobody has to let it in. Whether writes are at risk depends on what the others say now.
+    await cluster.observeAnew()
+    return isDamaged(cluster, nodeId) ? ok(null) : notDamaged(nodeId)
+  }
   const moment = await steadyMoment(cluster)
   if (derive(moment, moment.atMs).state !== 'no-quorum') return ok(null)
   return fail('no-leader', `${nodeId} cannot be refilled: the others are no quorum, and none of them alone is sure to hold everything.`,

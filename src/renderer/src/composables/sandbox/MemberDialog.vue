@@ -6,7 +6,7 @@ import type { Losses } from '../../../../contract/shards'
 import type { TopologyNode } from '../../../../core/observe/types'
 import type { Result } from '../../../../core/base'
 import type { MemberKind } from '../../../../core/machine'
-import { PROTOCOLS } from '../../../../core/protocols'
+import { PROTOCOLS, soleHolders } from '../../../../core/protocols'
 import { Field, Segmented, TextInput } from '../../ui'
 import { canChangeMembers, consequenceOf, consequenceWithoutLeader, consequenceWithWitnesses, type Asking } from './membership'
 import PlanDialog from './PlanDialog.vue'
@@ -89,14 +89,20 @@ const ofShards = computed(() => {
     ...(hasMore ? [t('shards.members.more')] : []),
   ]
 })
-/** The member may hold the only copy of acknowledged writes, and cannot hand them on. */
-const risksWrites = computed(() => {
-  const [what, state] = [asking.value, props.sandbox.state.value]
-  const member = (confirmed.value ?? props.members).find(({ id }) => what !== null && 'nodeId' in what && id === what.nodeId)
-  return member !== undefined && member.reachability !== 'ok' && described.value.acknowledgesAlone?.(state?.options ?? {}, props.members.length) === true
+/** Warns of acknowledged writes that the member cannot hand on and that no whole member is sure to hold; null if there can be none. */
+const lossWarning = computed(() => {
+  const [what, members, { protocol, state }] = [asking.value, confirmed.value ?? props.members, props.sandbox]
+  const member = members.find(({ id }) => what !== null && 'nodeId' in what && id === what.nodeId)
+  if (member === undefined || member.reachability === 'ok') return null
+  const all = members.map(({ id, reachability, isRefilling }) => ({ id, isWhole: reachability === 'ok' && !isRefilling }))
+  const names = soleHolders(protocol.value ?? 'raft', state.value?.options ?? {}, all, member.id).map(nameOf)
+  if (names.length === 0) return null
+  return names.length === 1 ? t('leaderless.givenUp', { name: named.value }) : t('leaderless.givenUpTogether', { names: names.join(', ') })
 })
 
 function call(what: Asking): Promise<Result<{ readonly nodeId: string } | null>> {
+  // First: only a loss that was shown is accepted.
+  const loss = lossWarning.value === null ? {} : { acceptLoss: true }
   confirmed.value = props.members
   const [name, address] = host.value.trim().split('=')
   const place = name ? { host: { name, ...(address && { address }) } } : {}
@@ -104,7 +110,7 @@ function call(what: Asking): Promise<Result<{ readonly nodeId: string } | null>>
     case 'transfer': return props.sandbox.transfer(what.nodeId)
     case 'recover': return props.sandbox.recover(props.cluster)
     case 'add': return props.sandbox.changeMembers({ kind: 'add', member: what.member ?? 'voter', ...place })
-    default: return props.sandbox.changeMembers({ ...what, ...place, ...(risksWrites.value && { acceptLoss: true }) })
+    default: return props.sandbox.changeMembers({ ...what, ...place, ...loss })
   }
 }
 </script>
@@ -112,8 +118,8 @@ function call(what: Asking): Promise<Result<{ readonly nodeId: string } | null>>
 <template>
   <PlanDialog
     v-if="asking" :title="t(`lab.members.titles.${wording}`, { name: named, cluster })" :text="t(`lab.members.texts.${text}`)" :confirm="t(`lab.members.confirms.${asking.kind}`)"
-    :type-name="asking.kind === 'recover' || critical || risksWrites ? cluster : undefined" :tolerates="tolerates" :held="awaitsLosses"
-    :warnings="risksWrites ? [t('leaderless.givenUp', { name: named }), ...warnings] : [...warnings, ...ofShards]" :run="() => call(asking ?? { kind: 'add' })"
+    :type-name="asking.kind === 'recover' || critical || lossWarning ? cluster : undefined" :tolerates="tolerates" :held="awaitsLosses"
+    :warnings="lossWarning ? [lossWarning, ...warnings] : [...warnings, ...ofShards]" :run="() => call(asking ?? { kind: 'add' })"
     :failed="t(`lab.members.failed.${asking.kind}`, { name: named })" :done="(changed) => t(`lab.members.done.${doneWording}`, { name: changed ? nameOf(changed.nodeId) : named })" @close="asking = null"
   >
     <template v-if="asking.kind === 'add' || asking.kind === 'replace'" #default="{ busy }">

@@ -44,7 +44,7 @@ export default {
   'protocol-unsupported': { text: 'This protocol does not support that.', hint: 'Create a cluster with another protocol.' },
   'group-refused': { text: 'The members of the cluster refused it.', hint: 'Another change may be under way; look at the members and try again.' },
   'no-such-member': { text: 'This node is not a member of the cluster.', hint: 'Look at who the members are.' },
-  'may-lose-writes': { text: 'The member is down, and may hold the only copy of acknowledged writes.', hint: 'Bring it back first, or confirm that you give them up.' },
+  'may-lose-writes': { text: 'Members that are down or being filled may be the only holders of acknowledged writes.', hint: 'Bring them back first, or confirm that you give these writes up.' },
   'not-caught-up': { text: 'The node has not caught up. It stays a learner.', hint: 'Once it has caught up, make it a voter. If it was to replace another, remove that one then.' },
   'unknown-outcome': { text: 'The operation began, but its outcome is not known.', hint: 'Look at what the members say before you try again.' },
   'no-leader': { text: 'No member leads the cluster now.', hint: 'Wait for an election, or bring members back.' },

@@ -35,6 +35,7 @@ export default {
   leaderless: {
     timeline: 'Who took requests when', events: 'Leader', none: 'This cluster needs no leader.',
     givenUp: '{name} does not answer, and may hold the only copy of acknowledged writes. They would be lost for good.',
+    givenUpTogether: '{names} are down or being filled, and may be the only holders of acknowledged writes. These writes would be lost for good.',
     heading: 'Agreement without a leader',
     meet: 'A write reaches {write} of {voters} members and a read asks {read}, so every read meets every acknowledged write.',
     miss: 'A write reaches {write} of {voters} members and a read asks {read}, so a read can miss an acknowledged write for a while.',

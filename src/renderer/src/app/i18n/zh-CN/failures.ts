@@ -46,7 +46,7 @@ export default {
   'protocol-unsupported': { text: '该集群的协议不支持此操作。', hint: '可以创建使用其他协议的集群。' },
   'group-refused': { text: '集群的成员拒绝了这项操作。', hint: '可能有另一项变更正在进行；请查看成员后重试。' },
   'no-such-member': { text: '它不是该集群的成员。', hint: '请查看当前有哪些成员。' },
-  'may-lose-writes': { text: '该成员已停止，可能持有已确认写入的唯一副本。', hint: '请先恢复它，或确认放弃这些写入。' },
+  'may-lose-writes': { text: '已停止或正在填充的成员可能是已确认写入仅有的持有者。', hint: '请先恢复它们，或确认放弃这些写入。' },
   'not-caught-up': { text: '该节点尚未追上进度，仍是学习者。', hint: '待它追上后，将其设为投票成员。如果它要替换另一个成员，再移除那个成员。' },
   'unknown-outcome': { text: '操作已经开始，结果未知。', hint: '请先查看各成员的陈述，再决定是否重试。' },
   'no-leader': { text: '该集群目前没有成员领导。', hint: '请等待选举完成，或恢复缺失的成员。' },

@@ -30,6 +30,7 @@ export default {
   leaderless: {
     timeline: '各成员何时接受请求', events: '领导者', none: '此集群无需领导者。', heading: '没有领导者时如何一致',
     givenUp: '{name} 没有应答，且可能持有已确认写入的唯一副本。这些写入将永久丢失。',
+    givenUpTogether: '{names} 已停止或正在填充，且可能是已确认写入仅有的持有者。这些写入将永久丢失。',
     meet: '写入到达 {voters} 个成员中的 {write} 个，读取询问 {read} 个，因此每次读取都会遇到所有已确认的写入。', miss: '写入到达 {voters} 个成员中的 {write} 个，读取询问 {read} 个，因此读取可能暂时看不到已确认的写入。',
     merge: '这里没有共同的日志：成员相互交换并合并各自的数据。', open: '有并存版本的键', settled: '启动以来按规则解决', kept: '为其他成员保留', hash: '状态哈希',
   },
