@@ -43,4 +43,5 @@ export const shardSchema: v.GenericSchema<unknown, ShardObservation> = v.object(
     steps: list(v.object({ keys, group: count, state: v.picklist(['waiting', 'doing', 'done', 'failed', 'undoing', 'undone']) }), SAGA_STEPS_MAX),
     failure: v.nullable(v.picklist(['mismatch', 'limit-reached'])), waitsFor: v.nullable(v.union([awaitedGroup, awaitedTransaction, v.object({ key })])), forMs: amount,
   }), TRANSACTIONS_TOLD.countMax),
+  sagasLeftOut: v.exactOptional(v.object({ unfinished: count, finished: count })),
 })

@@ -67,8 +67,14 @@ export interface MoveProgress {
   readonly waitsFor: { readonly group: number } | { readonly transaction: string } | null
 }
 
-/** How many transactions and sagas an observation names at most, and how much of their keys. */
-export const TRANSACTIONS_TOLD = { countMax: 16, keysMax: 8, keyCharactersMax: 128 } as const
+/** How many transactions and sagas an observation names at most for each group, and how much of their keys. */
+export const TRANSACTIONS_TOLD = {
+  countMax: 16, keysMax: 8, keyCharactersMax: 128,
+  /** Of both together, as JSON. The most groups then take less than half of the longest line that a console reads. */
+  bytesMax: 12 * 1024,
+  /** Keys are cut to this where `bytesMax` is too little. Any one transaction and any one saga then fit together. */
+  shortKeyCharactersMax: 12,
+} as const
 
 /** A transaction that holds keys of the reporting group and has no outcome there yet. */
 export interface PreparedBrief {
@@ -103,6 +109,12 @@ export interface SagaBrief {
   readonly forMs: number
 }
 
+/** Of finished sagas only the last few count. */
+export interface SagaCounts {
+  readonly unfinished: number
+  readonly finished: number
+}
+
 /** What a member says of a group that holds data. */
 export interface ShardObservation {
   /** The slots that this member takes the group to own. */
@@ -119,6 +131,8 @@ export interface ShardObservation {
   readonly lastWaitedMs: number | null
   /** Unfinished sagas first, then the last finished ones. */
   readonly sagas: readonly SagaBrief[]
+  /** How many sagas `sagas` has no room for. Left out if it names all. */
+  readonly sagasLeftOut?: SagaCounts
 }
 
 /** What a member says of the configuration group of a sharded cluster. Only its leader tells `progress`. */

@@ -72,6 +72,11 @@ test('a transaction in doubt is merged over its groups, and holds up a move', ()
   expect(told(shop({ table: growing(), progress })).slice(3)).toEqual([])
 })
 
+test('sagas that members do not name are counted over all groups', () => {
+  const says = { 1: { sagasLeftOut: { unfinished: 2, finished: 8 } }, 4: { sagasLeftOut: { unfinished: 1, finished: 0 } } }
+  expect(derive(shop({ says }), NOW).shards?.sagasLeftOut).toEqual({ unfinished: 3, finished: 8 })
+})
+
 test('a stuck saga is an issue, and a failed move and an uneven group inform', () => {
   const saga: SagaBrief = { id: 's1', state: 'turning-back', steps: [], failure: 'mismatch', waitsFor: { key: 'seat' }, forMs: 5_000 }
   expect(told(shop({ says: { 1: { sagas: [saga] } } }))).toEqual(['quorate', 'watch', `${CALM[2]} A saga (s1) waits for the value that its undo expects in seat.`, 'saga-stuck'])

@@ -1,5 +1,5 @@
 /** What is derived for a sharded cluster. It is plain data, so that a simulated moment can be drawn like a real one. */
-import type { Measured, Move, MoveProgress, Role, SagaBrief, ShardTable, SlotRanges } from '../../observation'
+import type { Measured, Move, MoveProgress, Role, SagaBrief, SagaCounts, ShardTable, SlotRanges } from '../../observation'
 
 /** going: takes writes · lost: too few members answer · leaderless: enough answer, and agree on no leader · empty: has no slots, and is being founded or ends. */
 export type ShardCondition = 'going' | 'lost' | 'leaderless' | 'starting' | 'stopped' | 'unknown' | 'empty'
@@ -70,4 +70,6 @@ export interface ShardsDerivation {
   readonly lastWaitedMs: number | null
   /** Unfinished ones first. */
   readonly sagas: readonly ShardSaga[]
+  /** How many more the members count, and do not name. */
+  readonly sagasLeftOut: SagaCounts
 }

@@ -1,5 +1,5 @@
 /** Slots, moves, transactions and sagas, merged over what the members of all groups say. */
-import { isUnknown, unknown, type GroupObservation, type Move, type ShardEntry, type ShardObservation } from '../../observation'
+import { isUnknown, unknown, type GroupObservation, type Move, type SagaCounts, type ShardEntry, type ShardObservation } from '../../observation'
 import { boundOf, isUnfinished, slotsIn } from '../../shards'
 import type { Census, Placement } from '../group-table'
 import { leaderOf } from '../groups'
@@ -82,6 +82,7 @@ export function shardsOf(census: Census, placement: Placement, briefs: readonly 
   const stopped = [{ ...configuration, id: 0 }, ...groups].filter(hasStopped).map(({ id }) => id)
   const inDoubt = inDoubtOf(reports, stopped, nowMs)
   const waits = reports.flatMap(({ said }) => said.lastWaitedMs ?? [])
+  const leftOut = (kind: keyof SagaCounts): number => reports.reduce((sum, { said }) => sum + (said.sagasLeftOut?.[kind] ?? 0), 0)
   return {
     table, by, atMs, isStale: nowMs - atMs > staleAfterMs, configuration, groups, inDoubt,
     bound: boundOf(Math.max(1, groups.filter(({ isLeaving }) => !isLeaving).length)),
@@ -89,5 +90,6 @@ export function shardsOf(census: Census, placement: Placement, briefs: readonly 
     inDoubtCount: Math.max(inDoubt.length, ...reports.map(({ said }) => said.preparedCount)),
     lastWaitedMs: waits.length > 0 ? Math.max(...waits) : null,
     sagas: sagasOf(reports, stopped),
+    sagasLeftOut: { unfinished: leftOut('unfinished'), finished: leftOut('finished') },
   }
 }

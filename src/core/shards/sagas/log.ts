@@ -19,9 +19,11 @@ export function nextOf({ saga: { steps }, done, failure }: Running): Transaction
   return (failure === null ? steps[done]?.do : steps[done - 1]?.undo) ?? null
 }
 
-/** Returns the start of the first keys. A cut never leaves half of a character. */
-export const toldKeys = (keys: readonly string[]): string[] =>
-  keys.slice(0, TRANSACTIONS_TOLD.keysMax).map((key) => key.slice(0, TRANSACTIONS_TOLD.keyCharactersMax).replace(/[\ud800-\udbff]$/, ''))
+/** A cut never leaves half of a character. */
+export const startOfKey = (key: string, charactersMax: number): string => key.slice(0, charactersMax).replace(/[\ud800-\udbff]$/, '')
+
+/** Returns the start of the first keys. */
+export const toldKeys = (keys: readonly string[]): string[] => keys.slice(0, TRANSACTIONS_TOLD.keysMax).map((key) => startOfKey(key, TRANSACTIONS_TOLD.keyCharactersMax))
 
 /** The more steps a saga has, the fewer keys it names of each, so that observations stay small. */
 export function summaryOf(id: string, { saga: { steps }, done, failure }: Running): SagaSummary {

@@ -4,6 +4,7 @@ import { summaryOf, toldKeys } from '../sagas/log'
 import { preparedKeysOf, type Ledger } from './ledger'
 import { COMMIT_TIMES, type CommitTimes } from './limits'
 import type { SagaSummary } from './requests'
+import { toldOf } from './told'
 
 const FINISHED_SAGAS_TOLD = 8
 
@@ -70,11 +71,11 @@ export class TransactionWatch {
     if (ran.size > 0) this.#ranMs = new Map([...this.#ranMs, ...ran].filter(([id]) => sagas.finished.get(id) !== undefined))
   }
 
-  observe(ledger: Ledger, nowMs: number, groupOfSlot: (slot: number) => number): Pick<ShardObservation, 'prepared' | 'preparedCount' | 'lastWaitedMs' | 'sagas'> {
+  observe(ledger: Ledger, nowMs: number, groupOfSlot: (slot: number) => number): Pick<ShardObservation, 'prepared' | 'preparedCount' | 'lastWaitedMs' | 'sagas' | 'sagasLeftOut'> {
     this.note(ledger, nowMs)
     const { countMax } = TRANSACTIONS_TOLD
-    const told = new Set(this.#inDoubt.slice(0, countMax))
-    const prepared = ledger.participant.prepared.all().filter(([id]) => told.has(id)).map(([id, held]) => {
+    const oldest = new Set(this.#inDoubt.slice(0, countMax))
+    const prepared = ledger.participant.prepared.all().filter(([id]) => oldest.has(id)).map(([id, held]) => {
       const { keys, ...rest } = preparedKeysOf(id, held)
       return { ...rest, keys: toldKeys(keys), keyCount: keys.length, forMs: Math.round(this.#prepared.ageMs(id, nowMs)) }
     })
@@ -85,6 +86,9 @@ export class TransactionWatch {
       ...describeSaga(summary, groupOfSlot), waitsFor: null, forMs: Math.round(this.#ranMs.get(id) ?? 0),
     }))
     const lastWaitedMs = this.#lastWaitedMs === null ? null : Math.round(this.#lastWaitedMs)
-    return { prepared, preparedCount: this.#inDoubt.length, lastWaitedMs, sagas: [...running, ...finished].slice(0, countMax) }
+    const told = toldOf(prepared, running, finished)
+    const runningTold = Math.min(told.sagas.length, running.length)
+    const sagasLeftOut = { unfinished: ledger.sagas.running.size - runningTold, finished: finished.length - (told.sagas.length - runningTold) }
+    return { ...told, preparedCount: this.#inDoubt.length, lastWaitedMs, ...(sagasLeftOut.unfinished + sagasLeftOut.finished > 0 && { sagasLeftOut }) }
   }
 }

@@ -23,7 +23,8 @@ function transactionsIn({ inDoubt, inDoubtCount, groups: standings }: ShardsDeri
   const listed = [...inDoubt, ...new Map(unobserved.map(({ id, coordinator, groups }) => [id, { id, coordinator, groups, holders: [], sinceAtMs: null, forMs: null, waitsFor: [coordinator] }])).values()]
   return listed.map(({ id, coordinator, groups, holders, sinceAtMs, forMs, waitsFor }) => ({
     id, coordinator, groups, sinceAtMs, forMs, waitsFor, isBlocked: waitsFor.some(isDown),
-    keys: [...new Set([...holders, ...prepared.filter((each) => each.id === id)].flatMap(({ keys }) => keys))].sort(),
+    // Observed keys may be cut, so a group's own answer replaces them.
+    keys: [...new Map([...holders, ...prepared.filter((each) => each.id === id)].map(({ group, keys }) => [group, keys])).values()].flat().sort(),
   }))
 }
 

@@ -105,7 +105,7 @@ const TABLE: readonly (readonly [name: string, help: string, read: Read])[] = [
   ['cluster_alerts_firing', 'How many alerts of a rule fire, silenced ones included.', alertLines],
   ['cluster_moving_slots', 'How many slots of a sharded cluster move, or wait for their move.', ofShards(({ moves }) => [[{}, moves.reduce((sum, move) => sum + (isMoveOver(move) ? 0 : move.slotCount), 0)]])],
   ['cluster_transactions_in_doubt', 'How many transactions at least hold keys and wait for their outcome.', ofShards(({ inDoubtCount }) => [[{}, inDoubtCount]])],
-  ['cluster_unfinished_sagas', 'How many sagas at least run or turn back.', ofShards(({ sagas }) => [[{}, sagas.filter((saga) => !isSagaOver(saga)).length]])],
+  ['cluster_unfinished_sagas', 'How many sagas at least run or turn back.', ofShards(({ sagas, sagasLeftOut }) => [[{}, sagas.filter((saga) => !isSagaOver(saga)).length + sagasLeftOut.unfinished]])],
   ['group_slots', 'How many slots a group of a sharded cluster owns.', ofShardGroups(({ slotCount }) => slotCount)],
   ['group_keys', 'How many keys a group of a sharded cluster holds.', ofShardGroups(({ keys }) => keys)],
   ['group_data_bytes', 'The size of the keys and values of a group of a sharded cluster.', ofShardGroups(({ bytes }) => bytes)],

@@ -41,9 +41,11 @@ function overPipes(child: Child, name: string, log: { warn(text: string): void }
   return {
     pid: child.pid ?? -1,
     listen: (onMessage, onExit) => {
+      let hasWarned = false
+      // The agent goes on: it may hold a vote, and would say the same again after a restart.
       splitLines(child.stdout, AGENT_LIMITS.lineBytesMax, (line) => onMessage(parseLine(line)), () => {
-        log.warn(`${name} sent a line of more than ${AGENT_LIMITS.lineBytesMax} bytes and was ended.`)
-        child.kill('SIGKILL')
+        if (!hasWarned) log.warn(`${name} sent a line of more than ${AGENT_LIMITS.lineBytesMax} bytes. Such lines are skipped.`)
+        hasWarned = true
       })
       // 'close', not 'exit': the last messages have been read by then.
       child.once('close', (code, signal) => {
@@ -66,25 +68,23 @@ function parseLine(line: string): unknown {
   }
 }
 
-/** Cuts a stream of UTF-8 into lines and never holds more than one line. After a line that is too long it reads nothing more. */
-export function splitLines(stream: Readable, lineBytesMax: number, onLine: (line: string) => void, onTooLong: () => void): void {
+/** Cuts a stream of UTF-8 into lines and never holds more than one line. A line that is too long is skipped. */
+function splitLines(stream: Readable, lineBytesMax: number, onLine: (line: string) => void, onTooLong: () => void): void {
   const decoder = new StringDecoder('utf8')
-  let parts: string[] = []
+  /** Null while a line is skipped. */
+  let parts: string[] | null = []
   let length = 0
-  let ended = false
   stream.on('data', (chunk: Buffer) => {
-    if (ended) return
     const pieces = decoder.write(chunk).split('\n')
     for (const [index, piece] of pieces.entries()) {
-      parts.push(piece)
+      parts?.push(piece)
       length += piece.length
-      if (length > lineBytesMax) {
-        ended = true
-        parts = []
-        return onTooLong()
+      if (parts !== null && length > lineBytesMax) {
+        parts = null
+        onTooLong()
       }
       if (index === pieces.length - 1) return
-      const line = parts.join('')
+      const line = parts?.join('')
       parts = []
       length = 0
       if (line) onLine(line)

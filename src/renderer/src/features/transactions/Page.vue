@@ -32,7 +32,7 @@ const sagaId = ref<string | null>(null)
       <Notice v-if="shards.table.commit === 'three-phase'" severity="warning">{{ t('shards.create.warning') }}</Notice>
       <RunPanel :cluster-id="clusterId" :name="name" :disabled="!sandbox.canAct.value || sandbox.state.value?.phase !== 'running'" @saga="sagaId = $event" />
     </div>
-    <Sagas v-model="sagaId" :sagas="shards.sagas" :is-heard="isHeard" />
+    <Sagas v-model="sagaId" :sagas="shards.sagas" :left-out="shards.sagasLeftOut" :is-heard="isHeard" />
   </div>
 </template>
 

@@ -2,21 +2,23 @@
 /** One saga step by step, and the others one line each. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isSagaOver, type ShardSaga } from '../../../../core/observe'
+import { isSagaOver, type ShardSaga, type ShardsDerivation } from '../../../../core/observe'
 import { useFormat } from '../../composables'
 import SagaDrawing from '../../composables/shards/SagaDrawing.vue'
 import { Badge, Panel } from '../../ui'
 
-const props = defineProps<{ sagas: readonly ShardSaga[]; isHeard: boolean }>()
+const props = defineProps<{ sagas: readonly ShardSaga[]; leftOut: ShardsDerivation['sagasLeftOut']; isHeard: boolean }>()
 const chosenId = defineModel<string | null>({ required: true })
 const TONES = { running: 'accent', 'turning-back': 'risk', done: 'ok', undone: 'neutral' } as const
 const { t } = useI18n()
 const format = useFormat()
 const chosen = computed(() => props.sagas.find(({ id }) => id === chosenId.value) ?? props.sagas[0])
+const hasMore = computed(() => props.leftOut.unfinished + props.leftOut.finished > 0)
 </script>
 
 <template>
   <Panel flush :heading="t('transactions.saga.title')" :note="t('transactions.saga.note')">
+    <p v-if="hasMore" class="over faint">{{ t('transactions.saga.more', { ...leftOut }) }}</p>
     <template v-if="chosen">
       <ul class="list">
         <li v-for="saga of sagas" :key="saga.id">
@@ -32,7 +34,7 @@ const chosen = computed(() => props.sagas.find(({ id }) => id === chosenId.value
       <SagaDrawing :saga="chosen" />
       <p class="foot faint">{{ t('transactions.saga.hint') }}</p>
     </template>
-    <p v-else class="calm">{{ t(isHeard ? 'transactions.saga.none' : 'transactions.unknown') }}</p>
+    <p v-else-if="!hasMore" class="calm">{{ t(isHeard ? 'transactions.saga.none' : 'transactions.unknown') }}</p>
   </Panel>
 </template>
 

@@ -60,6 +60,7 @@ export default {
     },
     saga: {
       title: 'Sagas', note: 'unfinished ones, and the last that ended', none: 'No saga has run lately.', keeper: 'Group {group} keeps its log', others: 'What others see', step: 'Step {n}', inGroup: 'in group {group}',
+      more: 'Not listed: {unfinished} unfinished, {finished} that ended lately.',
       hint: 'Undoing never gives up. A step that did not answer is asked again until its outcome is known, and only then undone.',
       states: { running: 'runs', 'turning-back': 'turns back', done: 'done', undone: 'undone' },
       steps: { waiting: 'Not begun.', doing: 'Being done.', done: 'Done.', undoing: 'Being undone.', undone: 'Undone.', toUndo: 'Done, and yet to be undone.', never: 'Never begun.' },

@@ -56,6 +56,7 @@ export default {
     },
     saga: {
       title: 'Saga 事务', note: '未完成的，以及最近结束的', none: '最近没有运行过 Saga。', keeper: '日志由组 {group} 保存', others: '其他客户端所见', step: '第 {n} 步', inGroup: '位于组 {group}',
+      more: '未列出：{unfinished} 个未完成，{finished} 个最近结束。',
       hint: '撤销永不放弃。没有应答的步骤会被反复询问，结果确定后才撤销。',
       states: { running: '运行中', 'turning-back': '回退中', done: '已完成', undone: '已撤销' },
       steps: { waiting: '尚未开始。', doing: '正在执行。', done: '已完成。', undoing: '正在撤销。', undone: '已撤销。', toUndo: '已完成，尚待撤销。', never: '从未开始。' },
