@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { CLIENT, Conversation, put, text } from './machine.fixture'
 import type { PairOperation } from './operations'
-import { VALUE_BYTES_MAX } from './pairs'
+import { SCAN_PAIRS_MAX, VALUE_BYTES_MAX } from './pairs'
 
 const key = fc.oneof(fc.constantFrom('a', 'ab', 'b'), fc.string({ minLength: 1, maxLength: 6, unit: 'grapheme' }))
 const value = fc.uint8Array({ maxLength: 12 })
@@ -34,6 +34,14 @@ describe('the pairs', () => {
       const sorted = [...plain].sort(([a], [b]) => (a < b ? -1 : 1))
       expect(listed.kind === 'pairs' && listed.pairs.map((pair) => [pair.key, String(pair.value)])).toEqual(sorted)
     }))
+  })
+
+  it('are listed a page at a time, however tiny they are', () => {
+    const it = new Conversation()
+    it.open(CLIENT)
+    for (let i = 0; i <= SCAN_PAIRS_MAX; i++) it.operate(put(String(i), ''))
+    const listed = it.ask({ kind: 'list', from: '', limit: 1e6 })
+    expect(listed.kind === 'pairs' && [listed.pairs.length, listed.more]).toEqual([SCAN_PAIRS_MAX, true])
   })
 
   it('are listed from a key on, within limits, and it is said when there is more', () => {

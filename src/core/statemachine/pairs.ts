@@ -10,6 +10,9 @@ import { readSorted, type SnapshotWriter } from './snapshot'
 /** Bytes that appending may make of one value: it must fit into one reply. */
 export const VALUE_BYTES_MAX = 256 * 1024
 
+/** The most pairs that one scan returns. Tiny pairs cost far more time than their bytes say, and a member does nothing else meanwhile. */
+export const SCAN_PAIRS_MAX = 4_096
+
 const printOf = (key: string, value: Uint8Array): Print => new Fingerprint().text(key).bytes(value).finish()
 
 export interface Range {
@@ -79,7 +82,7 @@ export class Pairs {
     return true
   }
 
-  /** Pairs of the range in order, up to both limits, but at least one where there is one. */
+  /** Pairs of the range in order, up to both limits and `SCAN_PAIRS_MAX`, but at least one where there is one. */
   scan(range: Range, limit: number, bytesMax: number, isShown?: (key: string) => boolean): { readonly pairs: readonly Pair[]; readonly more: boolean } {
     const { prefix, from, to } = range
     const pairs: Pair[] = []
@@ -88,7 +91,7 @@ export class Pairs {
       if (!key.startsWith(prefix) || (to !== null && key >= to)) break
       if (isShown?.(key) === false) continue
       bytes += key.length + value.length
-      if (pairs.length >= limit || (pairs.length > 0 && bytes > bytesMax)) return { pairs, more: true }
+      if (pairs.length >= Math.min(limit, SCAN_PAIRS_MAX) || (pairs.length > 0 && bytes > bytesMax)) return { pairs, more: true }
       pairs.push({ key, value })
     }
     return { pairs, more: false }

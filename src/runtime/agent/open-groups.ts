@@ -35,7 +35,7 @@ export function openGroups(groups: Groups, { start, logs, transport, data, onEve
       wal.flush()
     }
     return {
-      ...listeners, onEvent: (event: MachineEvent) => { onEvent(event, number) },
+      ...listeners, onEvent: (event: MachineEvent) => { onEvent(event, number) }, nowMs: () => performance.now(),
       nodeId: start.nodeId, timing: start.timing, random: systemRandom, storage: wal, recovered, transport: transport.of(number), requestFlush: () => { setImmediate(endTurn) },
     }
   }

@@ -53,11 +53,11 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
       return
     }
     host.meter.requested()
-    if (kind === 'look') { answer(id, driver.state.query(payload)); return }
     if (waiting >= AGENT_PROCESS_LIMITS.requestsPerClientMax) { reply({ code: 'busy', id }); return }
-    const isRead = kind === 'read' || kind === 'read-at'
+    const isRead = kind === 'read' || kind === 'read-at' || kind === 'look'
     if (!isRead && !host.accepts(payload)) { reply({ code: 'malformed', id }); return }
     waiting += 1
+    if (kind === 'look') return driver.look(payload, (outcome) => { end(id, outcome) }, connection.room)
     const demand = 'demand' in request ? request.demand : undefined
     if (isRead) return driver.read(payload, (outcome) => { end(id, outcome) }, connection.room, demand)
     const proposedAtMs = host.meter.proposed()

@@ -2,6 +2,7 @@
 import { assert } from '../../core/base'
 import type { Committed, Tentative } from '../../core/machine'
 import type { StateMachine } from '../../core/statemachine'
+import type { Proposals } from './proposals'
 
 interface Standing extends Tentative {
   readonly replies: readonly Uint8Array[]
@@ -29,14 +30,20 @@ export class Ahead {
     return this.#standing !== null
   }
 
-  /** The replies, in order; null where the state machine cannot take them back, so that nothing was done. */
-  execute(tentative: Tentative): readonly Uint8Array[] | null {
+  /**
+   * Does nothing if the state machine cannot take commands back. The answers tell clients that they rest on what is not decided yet; the machine's
+   * last word on a proposal comes with its decision.
+   */
+  execute(tentative: Tentative, proposals: Proposals): void {
     assert(this.#standing === null, 'one tentative execution stands at a time')
     const { tentative: execution } = this.#stateMachine
-    if (!execution) return null
+    if (!execution) return
     const replies = tentative.commands.map(({ command }) => execution.apply(command))
     this.#standing = { ...tentative, replies }
-    return replies
+    for (const [i, { token }] of tentative.commands.entries()) {
+      const reply = replies[i]
+      if (token !== 0 && reply !== undefined) proposals.tellTentatively(token, reply, tentative.term)
+    }
   }
 
   /** The replies to the first commands of `committed`, which need not be applied again; empty where nothing stands. */

@@ -13,6 +13,9 @@ class Bench {
   readonly writes: Done[] = []
   sent: { to: string; message: Message }[] = []
   flushes = 0
+  /** How far the clock goes on between two looks at it. */
+  stepMs = 0
+  #nowMs = 0
   readonly driver: Driver<RaftMachine>
 
   /** `joins`: it is to be added to the group of its peers, and does not know yet as what. */
@@ -33,7 +36,7 @@ class Bench {
       protocol: raftProtocol(options), groupId: 'g', nodeId: 'a', members: ['a', ...peers].map((id) => ({ id, name: id, address: id, voter: id !== 'a' || !joins })),
       timing: { tickMs: 10, electionTicks: 5, heartbeatTicks: 1 }, random: seededRandom(1), storage, recovered, limits,
       transport: { send: (to, frame) => void this.sent.push({ to, message: decodeMessage(frame) as Message }), statistics: () => [] },
-      stateMachine: new ReplicatedMachine(), requestFlush: () => { this.flushes++ },
+      stateMachine: new ReplicatedMachine(), requestFlush: () => { this.flushes++ }, nowMs: () => (this.#nowMs += this.stepMs),
     })
     if (!opened.ok) throw new Error(opened.error.message)
     this.driver = opened.value
@@ -133,8 +136,8 @@ describe('large replies', () => {
   const value = new Uint8Array(1_000)
 
   /** Holds a large value, and gives two replies of it in a turn. */
-  const holder = (): Bench => {
-    const bench = new Bench([], { replyBytesMax: 1_500 })
+  const holder = (limits: Partial<DriverLimits> = { replyBytesMax: 1_500 }): Bench => {
+    const bench = new Bench([], limits)
     bench.lead()
     bench.propose(open)
     bench.propose(encodeCommand({ kind: 'operate', clientId: CLIENT, sequence: 1, lowestOutstanding: 1, operation: { kind: 'put', key: 'x', value } }))
@@ -159,6 +162,18 @@ describe('large replies', () => {
     const reads = Array.from({ length: REPLIES }, () => bench.read('x'))
     expect(turnsOf(bench, reads)).toEqual([2, 4, 6, 8, 10])
     expect(reads.flat()).toEqual(reads.map(() => ({ kind: 'answered', reply: Uint8Array.of(7, ...value) })))
+  })
+
+  it.each(['read', 'look', 'command'] as const)('that are slow to make end the turn, however few their bytes: %s', (kind) => {
+    const bench = holder({ replyMsMax: 2, timedReplyBytesMin: value.length })
+    bench.stepMs = 1
+    const query = { kind: 'get', key: 'x' } as const
+    const outcomes: unknown[] = []
+    for (let i = 0; i < REPLIES; i++) {
+      if (kind === 'command') bench.driver.propose(encodeCommand({ kind: 'ask', query }), (outcome) => outcomes.push(outcome))
+      else bench.driver[kind](encodeQuery(query), (outcome) => outcomes.push(outcome), () => 'free')
+    }
+    expect(turnsOf(bench, [outcomes])).toEqual([2, 4, 6, 8, 10])
   })
 
   it('to commands too, and no read overtakes them', () => {

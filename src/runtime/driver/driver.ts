@@ -15,7 +15,7 @@
  */
 import { assert, ok, present, type Failure, type Result } from '../../core/base'
 import type {
-  Committed, Control, ControlOutcome, Demand, Effects, Frame, LogRecord, Persist, ProtocolMachine, RecordLocation, SnapshotHead, Tentative,
+  Committed, Control, ControlOutcome, Demand, Effects, Frame, LogRecord, Persist, ProtocolMachine, RecordLocation, SnapshotHead,
 } from '../../core/machine'
 import type { GroupObservation } from '../../core/observation'
 import type { Room, StorageFailureCode } from '../ports'
@@ -23,6 +23,7 @@ import { Ahead } from './ahead'
 import { Controls } from './controls'
 import { Levels } from './levels'
 import { DRIVER_LIMITS, type DriverLimits } from './limits'
+import { Pace } from './pace'
 import { Proposals } from './proposals'
 import { Reads } from './reads'
 import { recover } from './recovery'
@@ -44,6 +45,8 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly #limits: DriverLimits
   readonly #proposals = new Proposals()
   readonly #reads: Reads
+  /** Apart from the reads: they wait for nothing but their turn, and are no reason not to rest. */
+  readonly #looks: Reads
   readonly #levels: Levels
   /** Null unless the machine is a store. */
   readonly #requests: StoreRequests | null
@@ -54,8 +57,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly #snapshots: Snapshots
   /** What is to be done to the state, in order: some waits for a snapshot that is being installed, or for the next turn. */
   #steps: StateStep[] = []
-  /** Of commands, in this turn. */
-  #replyBytes = 0
+  readonly #applyPace: Pace
   #isFlushRequested = false
   #token = 0
   #appliedIndex: number
@@ -76,7 +78,9 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     const { nodeId, members, stateMachine, storage } = options
     this.#options = options
     this.#limits = limits
-    this.#reads = new Reads(limits, options.timing.electionTicks)
+    this.#applyPace = new Pace(limits, options.nowMs)
+    this.#reads = new Reads(limits, options.timing.electionTicks, options.nowMs)
+    this.#looks = new Reads(limits, options.timing.electionTicks, options.nowMs)
     this.#ahead = new Ahead(stateMachine)
     this.machine = machine
     this.#appliedIndex = store.latest()?.index ?? 0
@@ -97,6 +101,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     if (this.#isStopped) return
     this.machine.tick()
     this.#reads.tick()
+    this.#looks.tick()
     this.#levels.tick()
     this.#requestFlush()
   }
@@ -151,6 +156,13 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     this.#requestFlush()
   }
 
+  /** A read of the state as it is, which may be old. It costs the group nothing, and is paced as other reads are. */
+  look(query: Uint8Array, done: (outcome: ReadOutcome) => void, room: () => Room): void {
+    if (this.#isStopped) return done({ kind: 'dropped', why: 'stopped' })
+    this.#looks.addReady(++this.#token, { query, done, room })
+    this.#requestFlush()
+  }
+
   /** The state as it is: that of the state machine, or a store's own. */
   get state(): Pick<DriverOptions['stateMachine'], 'query' | 'hash'> {
     return this.#options.stateMachine
@@ -201,7 +213,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     if (this.#hasStopped()) return
     const hasMoreReads = this.#answer(effects)
     const hasMoreSteps = this.#steps.length > 0
-    if (effects.tentative && !hasMoreSteps && !this.#hasStopped()) this.#executeAhead(effects.tentative)
+    if (effects.tentative && !hasMoreSteps && !this.#hasStopped()) this.#ahead.execute(effects.tentative, this.#proposals)
     for (const event of effects.events) {
       if (event.kind === 'misbehaviour' && event.refusal !== undefined) this.#traffic.with(event.nodeId)?.refused(event.refusal)
       this.#options.onEvent?.(event)
@@ -249,6 +261,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     this.#snapshots.stop()
     this.#proposals.stop()
     this.#reads.dropAll('stopped')
+    this.#looks.dropAll('stopped')
     this.#controls.stop()
   }
 
@@ -303,8 +316,8 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   }
 
   #changeState(): void {
-    this.#replyBytes = 0
-    while (!this.#snapshots.isInstalling && this.#replyBytes < this.#limits.replyBytesMax) {
+    this.#applyPace.begin()
+    while (!this.#snapshots.isInstalling && !this.#applyPace.isOver) {
       // Without a copy: they are entries that the machine holds until they are applied.
       const step = this.#steps.shift()
       if (step === undefined || (step.install !== null && !this.#install(step))) return
@@ -351,7 +364,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     let count = 0
     let last = 0
     for (const { index, command, token } of committed) {
-      if (this.#replyBytes >= this.#limits.replyBytesMax && index !== last) break
+      if (this.#applyPace.isOver && index !== last) break
       last = index
       this.#appliedIndex = index
       count++
@@ -359,7 +372,7 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
       if (command === null) continue
       bytes += command.length
       const reply = replies[commands++] ?? stateMachine.apply(command)
-      this.#replyBytes += reply.length
+      this.#applyPace.applied(reply)
       onApply?.(index, command, reply)
       if (token !== 0) this.#proposals.applyDone(token, reply)
     }
@@ -367,16 +380,6 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     this.#snapshots.applied(bytes)
     this.machine.applied(last)
     return committed.slice(count)
-  }
-
-  /** The answers tell clients that they rest on what is not decided yet; the machine's last word on a proposal comes with its decision. */
-  #executeAhead(tentative: Tentative): void {
-    const replies = this.#ahead.execute(tentative)
-    if (replies === null) return
-    for (const [i, { token }] of tentative.commands.entries()) {
-      const reply = replies[i]
-      if (token !== 0 && reply !== undefined) this.#proposals.tellTentatively(token, reply, tentative.term)
-    }
   }
 
   /** True where reads are left for the next turn. */
@@ -391,6 +394,6 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     this.#requests?.answer(effects.answers)
     for (const { token, refusal } of effects.refused) this.#proposals.refuse(token, refusal)
     for (const { token, outcome } of effects.controls) this.#controls.settle(token, outcome)
-    return hasMore
+    return this.#looks.answer(this.#appliedIndex, (query) => stateMachine.query(query)) || hasMore
   }
 }

@@ -9,6 +9,10 @@ export interface DriverLimits extends MachineLimits {
   readonly controlsWaitingMax: number
   /** Bytes of replies made before messages are looked at again, for commands and for reads each. One reply always fits. */
   readonly replyBytesMax: number
+  /** The time that making them may take. It is short, since the groups of a process take their turns one after the other. */
+  readonly replyMsMax: number
+  /** A command counts against that time if its reply is at least this large. */
+  readonly timedReplyBytesMin: number
   /** A snapshot is taken once so many entries were applied since the last one, */
   readonly snapshotAfterEntries: number
   /** or so many bytes of them, */
@@ -26,6 +30,8 @@ export const DRIVER_LIMITS: DriverLimits = {
   readsWaitingMax: 16_384,
   controlsWaitingMax: 64,
   replyBytesMax: 512 * 1024,
+  replyMsMax: 2,
+  timedReplyBytesMin: 4 * 1024,
   snapshotAfterEntries: 100_000,
   snapshotAfterBytes: SNAPSHOT_AFTER_BYTES,
   snapshotExpansion: 1,

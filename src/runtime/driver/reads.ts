@@ -2,6 +2,7 @@
 import type { SafeReads, Standing } from '../../core/machine'
 import type { Room } from '../ports'
 import type { DriverLimits } from './limits'
+import { Pace } from './pace'
 import type { ReadOutcome } from './types'
 
 interface Read {
@@ -17,6 +18,7 @@ export class Reads {
   readonly #electionTicks: number
   #ticks = 0
   readonly #limits: DriverLimits
+  readonly #pace: Pace
   readonly #reads = new Map<number, Read>()
   #safe: (SafeReads & { readonly untilTick: number })[] = []
   /** Tokens of those that may be answered. */
@@ -26,9 +28,10 @@ export class Reads {
   answered = 0
   refused = 0
 
-  constructor(limits: DriverLimits, electionTicks: number) {
+  constructor(limits: DriverLimits, electionTicks: number, nowMs?: () => number) {
     this.#electionTicks = electionTicks
     this.#limits = limits
+    this.#pace = new Pace(limits, nowMs)
   }
 
   get waiting(): number {
@@ -37,6 +40,13 @@ export class Reads {
 
   add(token: number, read: Read): void {
     this.#reads.set(token, read)
+  }
+
+  /** Adds a read that waits for nothing but its turn, or refuses it if too many wait. */
+  addReady(token: number, read: Read): void {
+    if (this.waiting >= this.#limits.readsWaitingMax) return this.refuse(read.done, { kind: 'busy' })
+    this.add(token, read)
+    this.release(token)
   }
 
   refuse(done: Read['done'], outcome: ReadOutcome): void {
@@ -82,17 +92,17 @@ export class Reads {
   answer(appliedIndex: number, query: (query: Uint8Array) => Uint8Array): boolean {
     this.#findReady(appliedIndex)
     if (this.#ready.length === 0) return false
-    let bytes = 0
+    this.#pace.begin()
     let looked = 0
     for (const token of this.#ready) {
-      if (bytes >= this.#limits.replyBytesMax) break
+      if (this.#pace.isOver) break
       looked++
       const read = this.#reads.get(token)
       if (read === undefined || !this.#hasRoom(token, read)) continue
       this.#reads.delete(token)
       this.answered++
       const reply = query(read.query)
-      bytes += reply.length
+      this.#pace.answered(reply)
       read.done({ kind: 'answered', reply })
     }
     this.#ready = this.#ready.slice(looked)

@@ -22,6 +22,8 @@ export interface DriverOptions<Machine extends ProtocolMachine = ProtocolMachine
   readonly stateMachine: StateMachine
   /** The wall clock in whole milliseconds. Stores need it. */
   readonly wallMs?: () => number
+  /** A clock that never goes back, to end a turn whose replies take long. Left out: only their bytes end it. */
+  readonly nowMs?: () => number
   /** All that the storage found at start, in the order written. Read once, during construction. */
   readonly recovered: Iterable<RecoveredRecord>
   /**

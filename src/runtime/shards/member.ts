@@ -168,7 +168,7 @@ export class ShardMember {
     const { clusterId, nodeId, timing, random, nowMs, protocol, recoveries, send, requestFlush, limits, onBusy, onEvent, onApply, onRestored } = this.#options
     const isMain = group === CONFIGURATION_GROUP
     const opened = Driver.open({
-      storage: log.storage, recovered: log.recovered, groupId: isMain ? 'configuration' : String(group), nodeId, members, timing, random, stateMachine, onBusy,
+      storage: log.storage, recovered: log.recovered, groupId: isMain ? 'configuration' : String(group), nodeId, members, timing, random, stateMachine, onBusy, nowMs,
       protocol: protocol(group), limits: { commandBytesMax: this.#limits.commandBytesMax, ...limits },
       levels: { lineage: () => lineageOf(isMain ? clusterId : `${clusterId}/${group}`, recoveries?.(group)), nowMs },
       transport: { send: (to, frame, kind) => { send(to, group, frame, kind) }, statistics: () => [] },

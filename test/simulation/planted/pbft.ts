@@ -256,8 +256,8 @@ export const PLANTED_TENTATIVE_BUGS = [
       { file: 'src/core/statemachine/revocable.ts', text: "assert(this.#hash === null, 'a snapshot holds nothing that may be taken back')", run: '' },
       { file: 'src/runtime/driver/driver.ts', text: 'this.#steps.push(effects)', run: 'this.#steps.push({ ...effects, checkpoint: false })' },
       {
-        file: 'src/runtime/driver/driver.ts', text: 'if (effects.tentative && !hasMoreSteps && !this.#hasStopped()) this.#executeAhead(effects.tentative)',
-        run: 'if (effects.tentative && !hasMoreSteps && !this.#hasStopped()) this.#executeAhead(effects.tentative); if (effects.checkpoint) this.#snapshots.take(this.#appliedIndex)',
+        file: 'src/runtime/driver/driver.ts', text: 'if (effects.tentative && !hasMoreSteps && !this.#hasStopped()) this.#ahead.execute(effects.tentative, this.#proposals)',
+        run: 'if (effects.tentative && !hasMoreSteps && !this.#hasStopped()) this.#ahead.execute(effects.tentative, this.#proposals); if (effects.checkpoint) this.#snapshots.take(this.#appliedIndex)',
       },
     ],
   },
