@@ -51,7 +51,9 @@ export async function openLogs(start: NodeStart, nowMs: () => number, tellProgre
 }
 
 export async function closeLogs({ fixed, shards }: Logs): Promise<void> {
-  await Promise.all([shards?.closeAll(), ...[...fixed.values()].map(({ wal }) => new Promise<void>((resolve) => { wal.close(resolve) }))])
+  // First, because the log of group 0 holds their lock.
+  await shards?.closeAll()
+  await Promise.all([...fixed.values()].map(({ wal }) => new Promise<void>((resolve) => { wal.close(resolve) })))
 }
 
 function* telling(records: Iterable<RecoveredRecord>, onProgress: () => void): Generator<RecoveredRecord> {

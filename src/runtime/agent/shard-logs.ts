@@ -6,7 +6,7 @@ import fs from 'node:fs'
 import path from 'node:path'
 import { fail, ok, utf8Decode, utf8Encode, type Result } from '../../core/base'
 import type { NodeStart } from '../../contract/agent'
-import { FolderDisk, type openWal } from '../disk'
+import { FolderDisk, NO_LOCK, type openWal } from '../disk'
 import type { StorageFailureCode } from '../ports'
 import type { GroupLog, GroupLogs } from '../shards'
 import { storageFailure, type OpenedWal, type OpenFailureCode, type Wal } from '../wal'
@@ -58,7 +58,7 @@ export class ShardLogs implements GroupLogs {
     void this.#openListed(group, founders).then((opened) => {
       if (opened.ok) return done(opened)
       const { code } = opened.error
-      done({ ok: false, error: { ...opened.error, code: code === 'wrong-folder' || code === 'in-use' ? 'corrupt' : code } })
+      done({ ok: false, error: { ...opened.error, code: code === 'wrong-folder' ? 'corrupt' : code === 'in-use' ? 'disk-failed' : code } })
     })
   }
 
@@ -92,7 +92,7 @@ export class ShardLogs implements GroupLogs {
 
   /** The log of group 0 holds the lock of the node's folder. */
   get #disk(): FolderDisk {
-    return new FolderDisk(this.#folder, { release: (released) => { released() } })
+    return new FolderDisk(this.#folder, NO_LOCK)
   }
 
   #readList(hasLived: boolean): Result<undefined, 'corrupt'> {
@@ -116,7 +116,7 @@ export class ShardLogs implements GroupLogs {
     const { clusterId, nodeId } = this.#start
     const isListed = this.#listed.has(group)
     const opened = await this.#open({
-      directory: this.#folderOf(group), identity: { clusterId: `${clusterId}/${group}`, nodeId }, hasLived: isListed, firstSegmentBytes: AGENT_PROCESS_LIMITS.firstSegmentBytes,
+      directory: this.#folderOf(group), identity: { clusterId: `${clusterId}/${group}`, nodeId }, isLocked: true, hasLived: isListed, firstSegmentBytes: AGENT_PROCESS_LIMITS.firstSegmentBytes,
     })
     if (!opened.ok) return opened
     const { wal, recovered } = opened.value

@@ -10,6 +10,7 @@ import { Driver } from '../../../src/runtime/driver'
 import { openWal } from '../../../src/runtime/disk'
 import type { Wal } from '../../../src/runtime/wal'
 import { ListMachine } from '../../group/list-machine'
+import { copyLiveFolder } from './folders'
 
 /** Small, so that a few writes fill several. */
 const SEGMENT_BYTES = 16 * 1024
@@ -95,8 +96,7 @@ export class LogGroup {
     const directory = this.directoryOf(id)
     const left = `${directory}.left`
     this.running.delete(id)
-    // A file that is being made may get its name at this moment.
-    fs.cpSync(directory, left, { recursive: true, filter: (file) => !file.endsWith('.new') })
+    copyLiveFolder(directory, left)
     driver.stop()
     await new Promise<void>((resolve) => { wal.close(resolve) })
     fs.rmSync(directory, { recursive: true })
