@@ -18,10 +18,10 @@ export interface Logs {
 
 /** The log of the data lies in the node's folder itself. Another identity keeps one log from passing for the other. */
 function placesOf({ protocol, directory, clusterId, nodeId, members }: NodeStart) {
-  const outside = PROTOCOLS[protocol].refusesOldCopies && { outsideMark: path.join(markFolderOf(path.resolve(directory)), 'mark') }
-  const data = { group: GROUP.data, directory, identity: { clusterId, nodeId }, ...outside }
+  const outside = (name: string) => PROTOCOLS[protocol].refusesOldCopies && { outsideMark: path.join(markFolderOf(path.resolve(directory)), name) }
+  const data = { group: GROUP.data, directory, identity: { clusterId, nodeId }, ...outside('mark') }
   if (!hasConfigurationGroup(protocol)) return [data]
-  const configuration = { group: GROUP.configuration, directory: path.join(directory, 'configuration'), identity: { clusterId: `${clusterId}/configuration`, nodeId } }
+  const configuration = { group: GROUP.configuration, directory: path.join(directory, 'configuration'), identity: { clusterId: `${clusterId}/configuration`, nodeId }, ...outside('configuration') }
   return members.some((each) => each.nodeId === nodeId && each.member === 'witness') ? [configuration] : [data, configuration]
 }
 

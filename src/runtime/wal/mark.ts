@@ -53,7 +53,7 @@ export function readMark(disk: Disk, log: LogId): Result<RecordLocation, 'corrup
 }
 
 export interface OutsideMark {
-  /** For people to find it. */
+  /** What people remove to start an older copy on purpose. */
   readonly place: string
   readonly file: DiskFile
 }
