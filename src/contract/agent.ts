@@ -291,3 +291,7 @@ export const SANDBOX_TIMING = { tickMs: 15, electionTicks: 10, heartbeatTicks: 3
 
 /** The folder beside that of a member, in which it notes how far its log has come (ADR 12). */
 export const markFolderOf = (folder: string): string => `${folder}-mark`
+
+/** True if the members of a cluster have such a folder. */
+export const hasOutsideMarks = ({ protocol, shards }: { readonly protocol: NodeStart['protocol']; readonly shards?: unknown }): boolean =>
+  PROTOCOLS[protocol].refusesOldCopies === true || shards !== undefined

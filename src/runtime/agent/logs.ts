@@ -1,8 +1,8 @@
 /** The logs of a node, one for each of its groups. If one is damaged or lost, the member is damaged. */
 import path from 'node:path'
 import { ok, type Result } from '../../core/base'
-import { hasConfigurationGroup, PROTOCOLS } from '../../core/protocols'
-import { AGENT_LIMITS, markFolderOf, type NodeStart } from '../../contract/agent'
+import { hasConfigurationGroup } from '../../core/protocols'
+import { AGENT_LIMITS, hasOutsideMarks, markFolderOf, type NodeStart } from '../../contract/agent'
 import { openWal } from '../disk'
 import type { RecoveredRecord } from '../ports'
 import type { OpenedWal, OpenFailureCode } from '../wal'
@@ -17,8 +17,8 @@ export interface Logs {
 }
 
 /** The log of the data lies in the node's folder itself. Another identity keeps one log from passing for the other. */
-function placesOf({ protocol, directory, clusterId, nodeId, members }: NodeStart) {
-  const outside = (name: string) => PROTOCOLS[protocol].refusesOldCopies && { outsideMark: path.join(markFolderOf(path.resolve(directory)), name) }
+function placesOf({ protocol, directory, clusterId, nodeId, members, shards }: NodeStart) {
+  const outside = (name: string) => hasOutsideMarks({ protocol, shards }) && { outsideMark: path.join(markFolderOf(path.resolve(directory)), name) }
   const data = { group: GROUP.data, directory, identity: { clusterId, nodeId }, ...outside('mark') }
   if (!hasConfigurationGroup(protocol)) return [data]
   const configuration = { group: GROUP.configuration, directory: path.join(directory, 'configuration'), identity: { clusterId: `${clusterId}/configuration`, nodeId }, ...outside('configuration') }

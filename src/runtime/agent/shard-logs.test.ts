@@ -9,8 +9,9 @@ const SEGMENT_BYTES = 4_096
 
 /** The folder of a node that has run groups 1 and 200, and has stopped. */
 async function stoppedNode() {
-  const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'quorate-groups-'))
-  onTestFinished(() => { fs.rmSync(directory, { recursive: true, force: true }) })
+  const parent = fs.mkdtempSync(path.join(os.tmpdir(), 'quorate-groups-'))
+  const directory = path.join(parent, 'n1')
+  onTestFinished(() => { fs.rmSync(parent, { recursive: true, force: true }) })
   const start = async (hasLived: boolean, work?: (logs: ShardLogs) => Promise<unknown>) => {
     const logs = new ShardLogs({ directory, clusterId: 'shop', nodeId: 'n1' }, (options) => openWal({ ...options, firstSegmentBytes: SEGMENT_BYTES, nowMs: () => 0 }))
     const opened = await logs.openFound(hasLived)

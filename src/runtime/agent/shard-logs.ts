@@ -1,15 +1,18 @@
 /**
  * The logs of the groups with data: one folder each under `groups`. A list beside them names every log that this node has, so a folder that is
  * missing is damage. A group is listed after its log exists and before it runs, and is taken off the list before its folder is deleted.
+ *
+ * Each log has a mark beside the node's folder, which shows up an older copy of the log (ADR 12). The mark is made after the group is listed, and
+ * removed before it is taken off the list. So the mark of a group that is not listed shows up an older copy of the list.
  */
 import fs from 'node:fs'
 import path from 'node:path'
 import { fail, ok, utf8Decode, utf8Encode, type Result } from '../../core/base'
-import type { NodeStart } from '../../contract/agent'
+import { markFolderOf, type NodeStart } from '../../contract/agent'
 import { FolderDisk, NO_LOCK, type openWal } from '../disk'
 import type { StorageFailureCode } from '../ports'
 import type { GroupLog, GroupLogs } from '../shards'
-import { storageFailure, type OpenedWal, type OpenFailureCode, type Wal } from '../wal'
+import { olderCopy, storageFailure, type OpenedWal, type OpenFailureCode, type Wal } from '../wal'
 import { AGENT_PROCESS_LIMITS } from './limits'
 
 type Place = Pick<NodeStart, 'directory' | 'clusterId' | 'nodeId'>
@@ -19,6 +22,8 @@ const LIST_FILE = 'groups.json'
 const LIST_BYTES_MAX = 1024 * 1024
 /** The ending of a folder that is being deleted. */
 const ENDED = '.ended'
+/** The name of a mark is this and the number of its group. */
+const MARK = 'group-'
 
 /** The founders of each group. */
 type Listed = ReadonlyMap<number, readonly string[]>
@@ -28,6 +33,7 @@ export class ShardLogs implements GroupLogs {
   readonly #start: Place
   readonly #open: Open
   readonly #folder: string
+  readonly #marks: string
   readonly #wals = new Map<number, Wal>()
   #listed: Listed = new Map()
 
@@ -35,6 +41,7 @@ export class ShardLogs implements GroupLogs {
     this.#start = start
     this.#open = open
     this.#folder = path.join(start.directory, 'groups')
+    this.#marks = markFolderOf(path.resolve(start.directory))
   }
 
   /** Undefined unless the log is open. */
@@ -74,6 +81,7 @@ export class ShardLogs implements GroupLogs {
   remove(group: number, done: () => void): void {
     const folder = this.#folderOf(group)
     const unlisted = attempt(() => {
+      this.#removeMarks([group])
       this.#writeList(new Map([...this.#listed].filter(([id]) => id !== group)))
       fs.renameSync(folder, folder + ENDED)
       return ok()
@@ -97,10 +105,17 @@ export class ShardLogs implements GroupLogs {
 
   #readList(hasLived: boolean): Result<undefined, 'corrupt'> {
     fs.mkdirSync(this.#folder, { recursive: true })
+    fs.mkdirSync(this.#marks, { recursive: true, mode: 0o700 })
+    const marked = fs.readdirSync(this.#marks).filter((name) => name.startsWith(MARK)).map((name) => Number(name.slice(MARK.length))).filter(Number.isSafeInteger)
     const bytes = this.#disk.read(LIST_FILE, LIST_BYTES_MAX)
-    if (bytes === null && !hasLived) return this.#writeList(new Map())
+    if (bytes === null && !hasLived) {
+      this.#removeMarks(marked)
+      return this.#writeList(new Map())
+    }
     const listed = bytes && parseList(bytes)
     if (listed === null) return fail('corrupt', `The list of its groups is missing or damaged (${path.join(this.#folder, LIST_FILE)}).`, 'Replace this member.')
+    const unlisted = marked.find((group) => !listed.has(group))
+    if (unlisted !== undefined) return olderCopy(`The list of its groups is an older copy: group ${unlisted} is missing (${path.join(this.#folder, LIST_FILE)}).`, this.#marks)
     this.#listed = listed
     for (const name of this.#disk.list()) if (name.endsWith(ENDED)) fs.rmSync(path.join(this.#folder, name), { recursive: true, force: true })
     return ok()
@@ -112,19 +127,32 @@ export class ShardLogs implements GroupLogs {
     return ok()
   }
 
+  /** Durable when it returns. */
+  #removeMarks(groups: readonly number[]): void {
+    for (const group of groups) fs.rmSync(this.#markOf(group), { force: true })
+    if (fs.existsSync(this.#marks)) new FolderDisk(this.#marks, NO_LOCK).syncNames()
+  }
+
+  #markOf(group: number): string {
+    return path.join(this.#marks, `${MARK}${group}`)
+  }
+
+  /** Creates and lists the log first if it is not listed. */
   async #openListed(group: number, founders: readonly string[]): Promise<Result<GroupLog, OpenFailureCode>> {
     const { clusterId, nodeId } = this.#start
-    const isListed = this.#listed.has(group)
-    const opened = await this.#open({
-      directory: this.#folderOf(group), identity: { clusterId: `${clusterId}/${group}`, nodeId }, isLocked: true, hasLived: isListed, firstSegmentBytes: AGENT_PROCESS_LIMITS.firstSegmentBytes,
-    })
+    const place = { directory: this.#folderOf(group), identity: { clusterId: `${clusterId}/${group}`, nodeId }, isLocked: true, firstSegmentBytes: AGENT_PROCESS_LIMITS.firstSegmentBytes }
+    if (!this.#listed.has(group)) {
+      const created = await this.#open(place)
+      if (!created.ok) return created
+      await new Promise<void>((closed) => { created.value.wal.close(closed) })
+      const listed = attempt(() => this.#writeList(new Map([...this.#listed, [group, founders]])))
+      if (!listed.ok) return listed
+    }
+    const opened = await this.#open({ ...place, hasLived: true, outsideMark: this.#markOf(group) })
     if (!opened.ok) return opened
     const { wal, recovered } = opened.value
     this.#wals.set(group, wal)
-    const listed = isListed ? ok() : attempt(() => this.#writeList(new Map([...this.#listed, [group, founders]])))
-    if (listed.ok) return ok({ storage: wal, recovered })
-    await new Promise<void>((closed) => { this.close(group, closed) })
-    return listed
+    return ok({ storage: wal, recovered })
   }
 }
 

@@ -110,7 +110,7 @@ export class FolderDisk implements Disk {
   }
 
   /** Makes new names durable: they are only once the folder itself is flushed. */
-  private syncNames(): void {
+  syncNames(): void {
     if (process.platform === 'win32') return // A folder cannot be opened there; NTFS journals names by itself.
     const fd = fs.openSync(this.place, 'r')
     try {

@@ -26,6 +26,11 @@ export const corrupt = (where: string, what: string): Result<never, 'corrupt'> =
   'Acknowledged writes may be missing on this member. Refill it from the others (`quorate cluster member refill`), which removes its folder: copy that first if you want to look into it.',
 )
 
+/** `marks` is the folder of the marks that show it. */
+export const olderCopy = (message: string, marks: string): Result<never, 'corrupt'> => fail(
+  'corrupt', message, `Put the newest folder back, or refill the member. To start this copy and risk acknowledged writes, remove ${marks}.`,
+)
+
 export function errorCode(error: unknown): string {
   if (error instanceof Error && 'code' in error && typeof error.code === 'string') return error.code
   return error instanceof Error ? error.message : String(error)

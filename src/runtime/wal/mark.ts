@@ -8,9 +8,9 @@
  *
  * An older copy of the whole folder brings its own mark along. So a log may have one more slot outside its folder, which the system flushes when it likes.
  */
-import { fail, ok, toHex, type Result } from '../../core/base'
+import { ok, toHex, type Result } from '../../core/base'
 import type { Disk, DiskFile, RecordLocation } from '../ports'
-import { corrupt } from './failures'
+import { corrupt, olderCopy } from './failures'
 import { WAL_LIMITS } from './limits'
 import { logIdBytes, type LogId } from './segment'
 
@@ -68,10 +68,7 @@ export function clearOutside({ file }: OutsideMark): void {
 export function checkOutside(disk: Disk, { place, file }: OutsideMark, log: LogId, end: RecordLocation): Result<undefined, 'corrupt'> {
   const slot = file.read(0, SLOT_BYTES)
   const marked = toHex(slot.subarray(0, 8))
-  return locationIn(disk, slot, 0, marked) <= (marked === log ? end : 0) ? ok() : fail(
-    'corrupt', `Its folder is an older copy: the log had come further (${disk.place}).`,
-    `Put the newest folder back, or refill the member. To start this copy and risk acknowledged writes, remove ${place}.`,
-  )
+  return locationIn(disk, slot, 0, marked) <= (marked === log ? end : 0) ? ok() : olderCopy(`Its folder is an older copy: the log had come further (${disk.place}).`, place)
 }
 
 /** Durable, whole, under its name when it returns. */

@@ -1,7 +1,6 @@
 /** Leaves no process and no file on the hosts, or tells on which of them something may be left. */
 import { fail, ok, type Result } from '../../../core/base'
-import { PROTOCOLS } from '../../../core/protocols'
-import { markFolderOf } from '../../../contract/agent'
+import { hasOutsideMarks, markFolderOf } from '../../../contract/agent'
 import type { HostCode, Place } from '../hosts'
 import { orAfter } from '../time/or-after'
 import { homeOf, hostsOf, type ClusterFile, type HostOf, type Placed } from './cluster-file'
@@ -23,7 +22,7 @@ export async function clearMember(file: ClusterFile, member: Placed, hostOf: Hos
   const own = `${file.clusterId}/${member.nodeId}`
   const gone = await host.folder(isLast ? file.clusterId : own).remove()
   if (gone.ok && isLast) await host.leave()
-  else if (gone.ok && PROTOCOLS[file.protocol].refusesOldCopies) return host.folder(markFolderOf(own)).remove()
+  else if (gone.ok && hasOutsideMarks(file)) return host.folder(markFolderOf(own)).remove()
   return gone
 }
 
