@@ -68,3 +68,15 @@ test('the marks of an earlier life do not hold up a sharded node that begins aga
   fs.rmSync(directory, { recursive: true })
   expect([await start(false, [1]), await start()]).toEqual(['starts', 'starts'])
 })
+
+test.each([['groups/1', 'groups/2', SHARDED], ['.', 'configuration', { protocol: 'chain' }]] as const)('the log of %s in the place of %s is damage', async (from, to, kind) => {
+  const { start, directory } = await stoppedNode(kind)
+  fs.copyFileSync(path.join(directory, from, 'identity.json'), path.join(directory, to, 'identity.json'))
+  expect(await start()).toMatch(/^corrupt: In .* belongs to node n1 of cluster c/)
+})
+
+test.each([['groups/2', 'group 2'], ['.', 'the configuration group']])('damage in %s names %s', async (folder, group) => {
+  const { start, directory } = await stoppedNode(SHARDED)
+  fs.truncateSync(path.join(directory, folder, 'segment-000000001.log'), 4096)
+  expect(await start()).toContain(`corrupt: In ${group}: The log is damaged`)
+})

@@ -7,6 +7,7 @@ import { openWal } from '../disk'
 import type { RecoveredRecord } from '../ports'
 import type { OpenedWal, OpenFailureCode } from '../wal'
 import { GROUP } from './groups'
+import { foreignAsDamage, inGroup } from './log-failures'
 import { ShardLogs } from './shard-logs'
 
 export interface Logs {
@@ -42,7 +43,11 @@ export async function openLogs(start: NodeStart, nowMs: () => number, tellProgre
   const hasLived = (): boolean => start.hasLived || [...fixed.values()].some(({ recoveredRecords }) => recoveredRecords > 0)
   for (const { group, ...place } of placesOf(start)) {
     const opened = await open({ ...place, hasLived: hasLived() })
-    if (!opened.ok) return closeLogs({ fixed, shards: null }).then(() => opened)
+    if (!opened.ok) {
+      const error = fixed.size > 0 ? foreignAsDamage(opened.error) : opened.error
+      await closeLogs({ fixed, shards: null })
+      return { ok: false, error: start.shards || group === GROUP.configuration ? inGroup('the configuration group', error) : error }
+    }
     fixed.set(group, opened.value)
   }
   const logs = { fixed, shards: start.shards ? new ShardLogs(start, open) : null }

@@ -14,6 +14,7 @@ import type { StorageFailureCode } from '../ports'
 import type { GroupLog, GroupLogs } from '../shards'
 import { olderCopy, storageFailure, type OpenedWal, type OpenFailureCode, type Wal } from '../wal'
 import { AGENT_PROCESS_LIMITS } from './limits'
+import { foreignAsDamage, inGroup } from './log-failures'
 
 type Place = Pick<NodeStart, 'directory' | 'clusterId' | 'nodeId'>
 type Open = (options: Omit<Parameters<typeof openWal>[0], 'nowMs'>) => Promise<Result<OpenedWal, OpenFailureCode>>
@@ -64,8 +65,9 @@ export class ShardLogs implements GroupLogs {
     this.found.delete(group)
     void this.#openListed(group, founders).then((opened) => {
       if (opened.ok) return done(opened)
+      // Neither can happen: these logs take no lock, and a foreign one is told as damage.
       const { code } = opened.error
-      done({ ok: false, error: { ...opened.error, code: code === 'wrong-folder' ? 'corrupt' : code === 'in-use' ? 'disk-failed' : code } })
+      done({ ok: false, error: { ...opened.error, code: code === 'wrong-folder' || code === 'in-use' ? 'disk-failed' : code } })
     })
   }
 
@@ -141,14 +143,18 @@ export class ShardLogs implements GroupLogs {
   async #openListed(group: number, founders: readonly string[]): Promise<Result<GroupLog, OpenFailureCode>> {
     const { clusterId, nodeId } = this.#start
     const place = { directory: this.#folderOf(group), identity: { clusterId: `${clusterId}/${group}`, nodeId }, isLocked: true, firstSegmentBytes: AGENT_PROCESS_LIMITS.firstSegmentBytes }
+    const open: Open = async (options) => {
+      const opened = await this.#open(options)
+      return opened.ok ? opened : { ok: false, error: inGroup(`group ${group}`, foreignAsDamage(opened.error)) }
+    }
     if (!this.#listed.has(group)) {
-      const created = await this.#open(place)
+      const created = await open(place)
       if (!created.ok) return created
       await new Promise<void>((closed) => { created.value.wal.close(closed) })
       const listed = attempt(() => this.#writeList(new Map([...this.#listed, [group, founders]])))
       if (!listed.ok) return listed
     }
-    const opened = await this.#open({ ...place, hasLived: true, outsideMark: this.#markOf(group) })
+    const opened = await open({ ...place, hasLived: true, outsideMark: this.#markOf(group) })
     if (!opened.ok) return opened
     const { wal, recovered } = opened.value
     this.#wals.set(group, wal)
