@@ -4,13 +4,13 @@ import path from 'node:path'
 import { expect, test } from 'vitest'
 import type { ConsoleClient } from '../../src/wire/client'
 import { clientOn, createCluster, derivationOf, momentOf, startCalmConsole, startConsole, stateOf, untilState, value } from './support/console'
-import { copyLiveFolder, temporaryFolder } from './support/folders'
+import { temporaryFolder } from './support/folders'
 import { expectKept, progress, startWriters, written } from './support/soundness'
 import { until } from './support/until'
 
 /** Changes one byte of the first write of `writer` in a log that nobody has open. */
 function flipByte(directory: string, writer: string): void {
-  for (const name of readdirSync(directory).filter((each) => each.endsWith('.log'))) {
+  for (const name of readdirSync(directory)) {
     const bytes = readFileSync(path.join(directory, name))
     const at = bytes.indexOf(`count/${writer}`)
     if (at < 0) continue
@@ -117,7 +117,7 @@ test.each(['raft', 'paxos'] as const)('writes that a majority of %s forgot are t
   const directoryOf = async (nodeId: string) => (await stateOf(client, id)).nodes.find((each) => each.nodeId === nodeId)?.directory ?? ''
   await act(n2, 'kill')
   const old = path.join(temporaryFolder(), 'old')
-  copyLiveFolder(await directoryOf(n2), old)
+  cpSync(await directoryOf(n2), old, { recursive: true })
   await act(n2, 'start')
   await untilState(client, id, 'quorate')
   await act(n3, 'kill')

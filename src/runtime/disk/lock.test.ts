@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process'
 import fs from 'node:fs'
 import net from 'node:net'
 import os from 'node:os'
@@ -6,12 +5,9 @@ import path from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { lockFolder } from './lock'
 
-/** Its path is too long for the address of a socket. */
 function newFolder(): string {
-  const parent = fs.mkdtempSync(path.join(os.tmpdir(), 'quorate-lock-'))
-  onTestFinished(() => { fs.rmSync(parent, { recursive: true }) })
-  const folder = path.join(parent, 'n'.repeat(200))
-  fs.mkdirSync(folder)
+  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'quorate-lock-'))
+  onTestFinished(() => { fs.rmSync(folder, { recursive: true }) })
   return folder
 }
 
@@ -31,13 +27,29 @@ describe.runIf(process.platform === 'linux')('the lock of a folder', () => {
     expect(await holders(folder, 1)).toBe(1)
   })
 
-  test('goes to exactly one of many starters, also after kill -9 of its holder, and leaves nothing behind', async () => {
+  test('goes to one of many starters, and leaves nothing behind', async () => {
     const folder = newFolder()
     expect(await holders(folder, 8)).toBe(1)
-    fs.mkdirSync(path.join(folder, 'lock'))
-    spawnSync(process.execPath, ['-e', 'net.createServer().listen("lock/killed", () => process.kill(process.pid, "SIGKILL"))'], { cwd: folder })
-    expect(fs.readdirSync(path.join(folder, 'lock'))).toEqual(['killed'])
-    expect(await holders(folder, 8)).toBe(1)
+    expect(fs.readdirSync(folder)).toEqual([])
+  })
+
+  test('does not hold a copy of the folder', async () => {
+    const [folder, copy] = [newFolder(), newFolder()]
+    expect(await lockFolder(folder)).toMatchObject({ ok: true })
+    fs.cpSync(folder, copy, { recursive: true })
+    expect([await holders(folder, 1), await holders(copy, 1)]).toEqual([0, 1])
+  })
+
+  test('is held by another process that lives, and not by one that has only the id of its holder', async () => {
+    const folder = newFolder()
+    await lockFolder(folder)
+    const [own = ''] = fs.readdirSync(folder)
+    const ofParent = (startTicks: string): string => path.join(folder, own.replace(/^lock-\d+-\d+/, `lock-${process.ppid}-${startTicks}`))
+    const live = ofParent(fs.readFileSync(`/proc/${process.ppid}/stat`, 'utf8').split(') ').at(-1)?.split(' ')[19] ?? '')
+    fs.renameSync(path.join(folder, own), live)
+    expect(await holders(folder, 1)).toBe(0)
+    fs.renameSync(live, ofParent('0'))
+    expect(await holders(folder, 1)).toBe(1)
     expect(fs.readdirSync(folder)).toEqual([])
   })
 })

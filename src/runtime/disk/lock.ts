@@ -1,16 +1,15 @@
 /**
- * One process per folder. Node has no flock, and a file with a process id goes stale and can be fought over. A listening socket is held by the
- * kernel and let go with the process, however it ends. A socket file is stale exactly when nobody listens on it.
+ * One process per folder. Node has no flock, and the lock must end with its process, however that ends.
  *
- * On Linux the socket lies in the folder itself, where no other user can put one. An abstract socket would not do: every user can see and bind its name.
- * Windows has a named pipe, and other systems a socket file in the user's temporary folder.
+ * On Linux it is an empty file in the folder itself, where no other user can put one. An abstract socket would not do, since every user can see and bind
+ * its name. A socket file in the folder would make programs fail that copy the folder.
+ * Windows has a named pipe, and other systems a socket file in the user's temporary folder, which is stale exactly when nobody listens on it.
  */
-import { randomBytes } from 'node:crypto'
 import fs from 'node:fs'
 import net from 'node:net'
 import os from 'node:os'
 import path from 'node:path'
-import { fail, ok, type Result } from '../../core/base'
+import { fail, ok, present, type Result } from '../../core/base'
 import { errorCode } from '../wal'
 
 export interface FolderLock {
@@ -20,66 +19,49 @@ export interface FolderLock {
 /** For a folder that is covered by the lock of another one. */
 export const NO_LOCK: FolderLock = { release: (released) => { released() } }
 
-/** The folder that holds the socket of the holder. */
-const LOCK = 'lock'
+const LOCK_FILE = /^lock-(\d+)-/
+/** In /proc/PID/stat, counted behind the command. */
+const FIELDS = { state: 0, threads: 17, startTicks: 19 } as const
 
 /** Throws what the system refuses. */
 export async function lockFolder(directory: string): Promise<Result<FolderLock, 'in-use'>> {
-  const lock = await (process.platform === 'linux' ? lockInside(directory) : lockByName(directory))
+  const lock = process.platform === 'linux' ? lockInside(directory) : await lockByName(directory)
   return lock ? ok(lock) : fail('in-use', `The data folder is in use by another process (${directory}).`, 'Stop the other node that runs from this folder, or choose another folder.')
 }
 
 /**
- * A starter listens in a new folder, then renames that folder to `lock`. The system refuses this unless `lock` is missing or empty, so one starter wins.
- * No two sockets have the same name, so removing a stale socket never removes that of a new holder. Returns null if the folder is in use.
+ * A starter makes its own file first and looks for others then. So of two starters at least one sees the other: both may step back, and never do
+ * both go on. Returns null if the folder is in use.
  */
-async function lockInside(directory: string): Promise<FolderLock | null> {
-  const name = randomBytes(8).toString('hex')
-  const descriptor = fs.openSync(directory, 'r')
-  // The address of a socket holds 107 bytes, and `directory` may be longer.
-  const short = `/proc/self/fd/${descriptor}`
-  const own = `${short}/${LOCK}-${name}`
-  let server: net.Server | undefined
-  try {
-    fs.mkdirSync(own, { mode: 0o700 })
-    server = await listen(`${own}/${name}`)
-    while (!renameUnlessTaken(own, `${short}/${LOCK}`)) if (!(await removeStale(`${short}/${LOCK}`))) return null
-    const held = server
-    server = undefined
-    return { release: (released) => { held.close(() => { tidy(path.join(directory, LOCK), name, released) }) } }
-  } finally {
-    server?.close()
-    fs.rmSync(own, { recursive: true, force: true })
-    fs.closeSync(descriptor)
+function lockInside(directory: string): FolderLock | null {
+  const own = present(lockFileOf('self', directory), 'this process runs')
+  const remove = (name: string): void => { fs.rmSync(path.join(directory, name), { force: true }) }
+  if (fs.existsSync(path.join(directory, own))) return null
+  fs.writeFileSync(path.join(directory, own), '', { mode: 0o600 })
+  const others = fs.readdirSync(directory).filter((name) => name !== own && LOCK_FILE.test(name))
+  if (others.some((name) => name === lockFileOf(LOCK_FILE.exec(name)?.[1] ?? '', directory))) {
+    remove(own)
+    return null
   }
+  others.forEach(remove)
+  // A file that cannot be removed is stale once this process has ended.
+  return { release: (released) => { fs.unlink(path.join(directory, own), () => { released() }) } }
 }
 
-function renameUnlessTaken(from: string, to: string): boolean {
+/** The name tells a process from later ones with its id, and a folder from its copies. Null if the process has ended. */
+function lockFileOf(pid: string, directory: string): string | null {
+  let stat: string
   try {
-    fs.renameSync(from, to)
-    return true
+    stat = fs.readFileSync(`/proc/${pid}/stat`, 'utf8')
   } catch (error) {
-    if (['ENOTEMPTY', 'EEXIST'].includes(errorCode(error))) return false
+    if (pid !== 'self' && ['ENOENT', 'ESRCH'].includes(errorCode(error))) return null
     throw error
   }
-}
-
-/** Empties the folder of the lock. Returns false if its holder lives. */
-async function removeStale(folder: string): Promise<boolean> {
-  const names = await fs.promises.readdir(folder).catch((error: unknown) => {
-    if (errorCode(error) === 'ENOENT') return []
-    throw error
-  })
-  for (const name of names) {
-    if (await someoneListens(path.join(folder, name))) return false
-    fs.rmSync(path.join(folder, name), { force: true })
-  }
-  return true
-}
-
-/** Failures do no harm: the next starter removes what is left, and a folder that has a new holder is not empty. */
-function tidy(folder: string, name: string, done: () => void): void {
-  fs.unlink(path.join(folder, name), () => { fs.rmdir(folder, () => { done() }) })
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+  // Its parent has not asked for its end yet. While another of its threads is left, that one may still write.
+  if (fields[FIELDS.state] === 'Z' && fields[FIELDS.threads] === '1') return null
+  const boot = fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
+  return ['lock', Number.parseInt(stat), fields[FIELDS.startTicks], fs.statSync(directory, { bigint: true }).ino, boot].join('-')
 }
 
 /** Named after what the folder is, not what it is called: two paths to one folder are one lock. Returns null if the folder is in use. */

@@ -12,11 +12,11 @@ export function temporaryFolder(whenOver: (end: () => void) => void = onTestFini
 
 const COPIES_MAX = 20
 
-/** Copies the folder of a log that is written meanwhile: a file that has just been released is no failure. The socket of its lock cannot be copied. */
+/** Copies the folder of a log that is written meanwhile: a file that has just been released is no failure. */
 export function copyLiveFolder(from: string, to: string): void {
   for (let copies = 1; ; copies += 1) {
     try {
-      return void fs.cpSync(from, to, { recursive: true, filter: (file) => !file.endsWith('.new') && !fs.lstatSync(file).isSocket() })
+      return void fs.cpSync(from, to, { recursive: true })
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || copies === COPIES_MAX) throw error
       fs.rmSync(to, { recursive: true, force: true })
