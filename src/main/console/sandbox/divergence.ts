@@ -12,6 +12,8 @@ export interface DivergenceHost {
   remember(file: ClusterFile): void
 }
 
+const without = <Value>(known: ReadonlyMap<string, Value>, nodeId: string): ReadonlyMap<string, Value> => new Map([...known].filter(([id]) => id !== nodeId))
+
 export class Divergence {
   readonly #host: DivergenceHost
   #known: KnownData = NOTHING_EARLIER
@@ -27,6 +29,8 @@ export class Divergence {
     this.#known = knownData({ ...moment, observations: [...moment.observations, said] }, before)
     // A member that comes back may have gone on with the leader before its first answer.
     const proved = this.#known.lost.get(said.nodeId) ?? before.lost.get(said.nodeId)
+    // A member whose own disk forgot no longer holds what it once said.
+    if (proved?.leaderId === null) this.#known = { words: without(this.#known.words, said.nodeId), lost: without(this.#known.lost, said.nodeId) }
     const marked = this.#host.file.nodes.find(({ nodeId }) => nodeId === said.nodeId)?.lackedBy
     const lackedBy = marked ?? (proved !== undefined && 'had' in proved ? proved.leaderId : null)
     if (lackedBy === null) return said
