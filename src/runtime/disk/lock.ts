@@ -20,6 +20,8 @@ export interface FolderLock {
 export const NO_LOCK: FolderLock = { release: (released) => { released() } }
 
 const LOCK_FILE = /^lock-(\d+)-/
+/** A hardened system may hide it. */
+const BOOT_ID = '/proc/sys/kernel/random/boot_id'
 /** In /proc/PID/stat, counted behind the command. */
 const FIELDS = { state: 0, threads: 17, startTicks: 19 } as const
 
@@ -54,13 +56,14 @@ function lockFileOf(pid: string, directory: string): string | null {
   try {
     stat = fs.readFileSync(`/proc/${pid}/stat`, 'utf8')
   } catch (error) {
-    if (pid !== 'self' && ['ENOENT', 'ESRCH'].includes(errorCode(error))) return null
+    // A process that is hidden from this one belongs to another user, who cannot enter the folder.
+    if (pid !== 'self' && ['ENOENT', 'ESRCH', 'EPERM', 'EACCES'].includes(errorCode(error))) return null
     throw error
   }
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
   // Its parent has not asked for its end yet. While another of its threads is left, that one may still write.
   if (fields[FIELDS.state] === 'Z' && fields[FIELDS.threads] === '1') return null
-  const boot = fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
+  const boot = fs.existsSync(BOOT_ID) ? fs.readFileSync(BOOT_ID, 'utf8').trim() : ''
   return ['lock', Number.parseInt(stat), fields[FIELDS.startTicks], fs.statSync(directory, { bigint: true }).ino, boot].join('-')
 }
 
