@@ -153,6 +153,7 @@ test.each(['raft', 'paxos'] as const)('writes that a majority of %s forgot are t
     return each.state === 'at-risk' && each.margin.answering === 3 && each.issues.some(({ code, nodeId }) => code === 'data-lost' && nodeId === leader) && each
   })
   expect(told.margin.canLose).toBe(0)
+  expect(await next.call('sandbox.transfer', { clusterId: id, to: leader })).toMatchObject({ ok: false, error: { code: 'wrong-state' } })
   value(await next.call('sandbox.member', { clusterId: id, change: { kind: 'replace', nodeId: leader } }))
   await untilState(next, id, 'quorate', 60_000)
 })

@@ -6,6 +6,8 @@ import type { ClusterMoment, NodeObservation } from '../../../core/observation'
 import { knownData, NOTHING_EARLIER, type KnownData } from '../../../core/observe'
 import type { ClusterFile } from './cluster-file'
 
+type FileNode = ClusterFile['nodes'][number]
+
 export interface DivergenceHost {
   readonly file: ClusterFile
   moment(): ClusterMoment
@@ -25,28 +27,38 @@ export class Divergence {
   /** Returns the word with what is proved of its member. Members of a sharded cluster find such a loss by themselves, group by group. */
   judged(said: NodeObservation): NodeObservation {
     if (this.#host.file.shards !== undefined || said.reachability !== 'ok') return said
-    const [moment, before] = [this.#host.moment(), this.#known]
-    this.#known = knownData({ ...moment, observations: [...moment.observations, said] }, before)
-    // A member that comes back may have gone on with the leader before its first answer.
-    const proved = this.#known.lost.get(said.nodeId) ?? before.lost.get(said.nodeId)
+    const moment = this.#host.moment()
+    const { words, lost } = knownData({ ...moment, observations: [...moment.observations, said] }, this.#known)
     // A member whose own disk forgot no longer holds what it once said.
-    if (proved?.leaderId === null) this.#known = { words: without(this.#known.words, said.nodeId), lost: without(this.#known.lost, said.nodeId) }
-    const marked = this.#host.file.nodes.find(({ nodeId }) => nodeId === said.nodeId)?.lackedBy
-    const lackedBy = marked ?? (proved !== undefined && 'had' in proved ? proved.leaderId : null)
-    if (lackedBy === null) return said
-    if (marked === undefined) this.#mark(said.nodeId, { lackedBy })
-    return { ...said, groups: said.groups.map((group) => (group.purpose === undefined ? { ...group, lackedBy } : group)) }
+    const hasForgotten = lost.get(said.nodeId)?.leaderId === null
+    this.#known = hasForgotten ? { words: without(words, said.nodeId), lost: without(lost, said.nodeId) } : { words, lost }
+    this.#mark(({ nodeId, lackedBy }) => {
+      const proved = lost.get(nodeId)
+      return proved !== undefined && 'had' in proved ? (proved.leaderId === null ? undefined : lackedBy ?? proved.leaderId) : lackedBy
+    })
+    const lackedBy = this.lackedBy(said.nodeId)
+    return lackedBy === undefined ? said : { ...said, groups: said.groups.map((group) => (group.purpose === undefined ? { ...group, lackedBy } : group)) }
   }
 
-  /** A forced recovery goes on with the data of this member. */
+  /** Returns the leader that lacked what this member holds; undefined if nothing is proved of it. */
+  lackedBy(nodeId: string): string | undefined {
+    return this.#host.file.nodes.find((each) => each.nodeId === nodeId)?.lackedBy
+  }
+
+  /** A forced recovery goes on with the data of this member, and so with that of all who hold what the same leader lacked. */
   prevails(nodeId: string): void {
+    const cleared = this.lackedBy(nodeId)
     this.#known = NOTHING_EARLIER
-    this.#mark(nodeId, {})
+    this.#mark(({ lackedBy }) => (lackedBy === cleared ? undefined : lackedBy))
   }
 
-  #mark(nodeId: string, mark: { readonly lackedBy?: string }): void {
+  #mark(markOf: (node: FileNode) => string | undefined): void {
     const { file } = this.#host
-    const marked = ({ lackedBy: _, ...node }: ClusterFile['nodes'][number]) => ({ ...node, ...mark })
-    this.#host.remember({ ...file, nodes: file.nodes.map((each) => (each.nodeId === nodeId ? marked(each) : each)) })
+    if (file.nodes.every((each) => markOf(each) === each.lackedBy)) return
+    const nodes = file.nodes.map((each) => {
+      const [{ lackedBy: _, ...node }, lackedBy] = [each, markOf(each)]
+      return lackedBy === undefined ? node : { ...node, lackedBy }
+    })
+    this.#host.remember({ ...file, nodes })
   }
 }

@@ -116,6 +116,7 @@ export async function transferLeadership(cluster: Cluster, to: string | null, gr
   if (!transferable.ok) return transferable
   if (cluster.phase !== 'running') return fail('wrong-state', 'The cluster is not running.', 'Start it first.')
   if (to !== null && cluster.node(to) === undefined) return fail('not-found', `There is no node ${to} in this cluster.`)
+  if (to !== null && cluster.divergence.lackedBy(to) !== undefined) return fail('wrong-state', `${to} holds writes that the others have lost, so it would answer with other data.`, 'Copy its folder, then replace it.')
   if (cluster.file.shards !== undefined) return transferInGroup(cluster, group ?? CONFIGURATION_GROUP, to)
   return group === undefined ? cluster.control({ kind: 'transfer-leadership', to }) : fail('not-found', 'This cluster has a single group.', 'Name no group.')
 }
