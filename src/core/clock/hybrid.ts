@@ -20,7 +20,7 @@ export class HybridClock {
     if (stamp > this.last) this.last = stamp
   }
 
-  /** Sees a stamp that a client may have invented; returns false if it is too far ahead. The limit rests on wall time, so many small steps get no further. */
+  /** Advances the clock to a stamp that a client may have forged; returns false if it is too far ahead. The limit is based on wall time, so many small steps cannot exceed it. */
   seeClaimed(stamp: number, wallMs: number): boolean {
     if (stamp <= Math.min(wallMs + SESSION_AHEAD_MS_MAX, WALL_MS_MAX) * STAMPS_PER_MS) this.see(stamp)
     return stamp <= this.last
