@@ -23,7 +23,7 @@ function unpack(commit: string): string {
   return folder
 }
 
-test.each(['88e4d79', '80772ae'])('a data folder of %s', async (commit) => {
+test.each(['88e4d79', '80772ae', 'df58afe2'])('a data folder of %s', async (commit) => {
   const beforeMs = Date.now()
   const folder = unpack(commit)
   const { client } = await startConsole(folder)
@@ -35,6 +35,8 @@ test.each(['88e4d79', '80772ae'])('a data folder of %s', async (commit) => {
   expect(value(await client.call('system.settings', {})).retentionDays).toBe(77)
   expect(value(await client.call('health.rules', {})).find(({ code }) => code === 'replication-lag')?.limit?.value).toBe(4321)
   expect(value(await client.call('system.status', {})).notices).toEqual([])
+
+  if (commit === 'df58afe2') expect(value(await client.call('incidents.list', { clusterId: orders?.id ?? '', fromMs: 0, toMs: beforeMs, limit: 10 }))).toMatchObject([{ cause: 'refused' }])
 
   // Clusters that ran when the folder was written are started with the console.
   for (const { id } of clusters.filter(({ isManaged }) => isManaged)) {
