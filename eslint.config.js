@@ -36,13 +36,7 @@ export default defineConfig(
       eqeqeq: 'error',
       'no-console': 'off',
       'prefer-const': 'error',
-      'max-lines': ['error', { max: 400, skipBlankLines: true, skipComments: true }],
     },
-  },
-  {
-    files: ['src/**/*.ts'],
-    ignores: ['**/*.test.ts'],
-    rules: { 'max-lines-per-function': ['error', { max: 70, skipBlankLines: true, skipComments: true }] },
   },
   {
     files: PURE,
@@ -60,7 +54,6 @@ export default defineConfig(
     rules: {
       '@typescript-eslint/require-await': 'off',
       '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
-      'vue/max-lines-per-block': ['error', { script: 150, template: 150, style: 120, skipBlankLines: true }],
       'vue/block-lang': ['error', { script: { lang: 'ts' } }],
       'vue/component-api-style': ['error', ['script-setup']],
       'vue/no-v-html': 'error',

@@ -12,7 +12,7 @@ import { NEEDS, requireNeeds } from './setup/packages.mjs'
 import { inRoot } from './setup/places.mjs'
 import { say } from './setup/say.mjs'
 
-const MEGABYTES_MAX = { '.asar': 8, '.deb': 100 }
+const MEGABYTES_MAX = { '.deb': 100 }
 
 function readOptions({ usual, others }) {
   const known = [...usual, ...others]

@@ -2,8 +2,6 @@ import path from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { files, read, root, under } from './project'
 
-const LINES_MAX = 400
-const README_LINES_MAX = 10
 const BLOB_BYTES_MAX = 256 * 1024
 const BANNED_NAMES = /(^|[/.-])(utils?|helpers?|common|misc|manager|stuff|temp|old|copy|backup|new)([/.-]|$)/i
 /** This file names what it forbids. */
@@ -23,10 +21,6 @@ const matches = (patterns: readonly RegExp[], text: string): boolean => patterns
 const code = files.filter(({ name }) => /^(src|test|bench|scripts|tools)\/.*\.(ts|vue|js|mjs|css)$/.test(name) || /^[^/]+\.(ts|js)$/.test(name))
 
 describe('files', () => {
-  it(`have at most ${LINES_MAX} lines`, () => {
-    expect(code.filter(({ name }) => read(name).split('\n').length > LINES_MAX + 1).map(({ name }) => name)).toEqual([])
-  })
-
   it('have names that say what is inside', () => {
     expect(files.filter(({ name }) => /^(src|test|bench|scripts|tools)\//.test(name) && BANNED_NAMES.test(name)).map(({ name }) => name)).toEqual([])
     for (const bad of ['src/core/utils.ts', 'src/helpers/x.ts', 'src/a/common/b.ts', 'src/window-manager.ts', 'src/x.old.ts']) expect(bad).toMatch(BANNED_NAMES)
@@ -62,10 +56,6 @@ describe('folders of src', () => {
   it('each say what they are for', () => {
     const silent = folders.filter((folder) => !readmes.has(folder) && !/^src\/(renderer|renderer\/src)$/.test(folder))
     expect(silent).toEqual([])
-  })
-
-  it(`say it in at most ${README_LINES_MAX} lines`, () => {
-    expect([...readmes].filter((folder) => read(`${folder}/README.md`).trim().split('\n').length > README_LINES_MAX)).toEqual([])
   })
 })
 

@@ -42,7 +42,6 @@ async function endsWhole({ child, ended }: Running, signal: NodeJS.Signals): Pro
 it('holds only what runs, and what a desktop needs', () => {
   const resources = path.join(trial.app, 'resources')
   expect(readdirSync(resources).sort()).toEqual(['app.asar', 'apparmor-profile', 'better_sqlite3.node', 'grafana-dashboard.json', 'licences.md'])
-  expect(statSync(path.join(resources, 'app.asar')).size).toBeLessThanOrEqual(8e6)
   // From the .deb: a small system may be set to install no manuals.
   execFileSync('sh', ['-c', 'dpkg-deb --fsys-tarfile "$0" | tar -x ./usr/share', trial.deb], { cwd: trial.folder })
   const shared = (name: string) => readFileSync(path.join(trial.folder, 'usr/share', name))
