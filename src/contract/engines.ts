@@ -1,7 +1,7 @@
 /** Clusters that others run: which engines there are, and how their members are reached. */
 import * as v from 'valibot'
-import type { EngineRuleCode, NodeObservation } from '../core/observation'
-import type { EngineLimit, Sentence } from '../core/observe'
+import type { EngineMetricName, EngineRuleCode, NodeObservation, VitalName } from '../core/observation'
+import type { EngineLimit, IssueCode, Sentence } from '../core/observe'
 import type { ClusterInfo } from './clusters'
 import { call } from './define'
 import { clusterId, clusterName, nodeId } from './fields'
@@ -32,6 +32,19 @@ export const sentencesOfRules = (rules: readonly EngineRule[], language: keyof T
   return [[`rule.${code}`, title], [`issue.${code}`, says], [`cause.${code}`, cause], [`advice.${code}`, advice]]
 }))
 
+/** A metric that only this engine has. Members report it in `metrics`. */
+export interface EngineMetric {
+  readonly name: EngineMetricName
+  /** A `rate` is a count per second, and a `share` lies between 0 and 1. */
+  readonly unit: 'count' | 'rate' | 'bytes' | 'bytes-per-second' | 'ms' | 'share'
+  /** How the values of the members make that of the cluster. */
+  readonly whole: 'sum' | 'highest' | 'lowest'
+  /** The rule that judges it. */
+  readonly rule?: IssueCode
+  /** `help` says in one sentence what it measures, and names its source in the engine. */
+  readonly words: Texts<Readonly<Record<'title' | 'help', string>>>
+}
+
 /** A setting of one engine, such as the name of a database. In an address it is `?name=value`. */
 export interface EngineOption {
   readonly name: string
@@ -56,9 +69,17 @@ export interface EngineDescription {
   readonly defaultUser?: string
   /** The engine has no agreed list of members, or drops the dead from it. So members stay known until the user removes them. */
   readonly forgetsMembers?: true
+  /** Its members manage databases, which are queried too if the target has `dbAuth`. */
+  readonly takesDbAuth?: true
   /** Some members may have another password than the rest. This is what it is called. */
   readonly secondPassword?: Texts
   readonly rules: readonly EngineRule[]
+  /** The shared rules that can fire for this engine, beside those that can for every attached cluster. Only these are listed. */
+  readonly sharedRules?: readonly IssueCode[]
+  /** The six to twelve charts of its Health page, in their order: its own metrics, and the shared ones that it reports. */
+  readonly metrics?: readonly (EngineMetric | VitalName)[]
+  /** The key or table that a canary writes. Left out if the engine has no canary. */
+  readonly canaryTarget?: string
 }
 
 const VERIFICATIONS = ['full', 'ca', 'none'] as const
@@ -98,6 +119,8 @@ export const targetSchema = v.object({
     }),
   ),
   auth: v.nullable(v.object({ user: v.pipe(v.string(), v.minLength(1), v.maxLength(256)), password, secondPassword: v.exactOptional(password) })),
+  /** The login to the databases that the members manage, if the engine is not the database itself. */
+  dbAuth: v.exactOptional(v.object({ user: v.pipe(v.string(), v.minLength(1), v.maxLength(256)), password })),
   /** By the names of the engine's options. */
   options: v.exactOptional(v.pipe(v.record(engineId, v.pipe(v.string(), v.maxLength(256))), v.maxEntries(16))),
   /** The host through which all members are reached over SSH, as `ssh` knows it: their addresses hold there. Left out: they are reached from here. */
@@ -131,6 +154,8 @@ export interface ProbeReport {
   readonly reachable: boolean
   readonly engine: string | null
   readonly clusterId: string | null
+  /** The engine's own name for the cluster, if it has one. */
+  readonly clusterName?: string
   /** Endpoints of all members, as the cluster tells them. */
   readonly membersFound: readonly { readonly id: string; readonly name: string; readonly endpoint: string }[]
   readonly steps: readonly ProbeStep[]

@@ -1,3 +1,4 @@
 export * from './observation'
 export * from './vitals'
 export * from './shards'
+export * from './availability'

@@ -5,6 +5,7 @@
  * Every value in an observation is a claim by `nodeId` at `atMs`; these two are stated once per observation. A quantity
  * that was not measured is Unknown with its reason, never 0. 64-bit quantities are bigint.
  */
+import type { CanaryResult, DependencyStatus, Ineligibility } from './availability'
 import type { PlacementObservation, ShardObservation } from './shards'
 import type { VitalName } from './vitals'
 
@@ -137,6 +138,8 @@ export interface PeerObservation {
   readonly sync?: SyncState
   /** It takes changes that are decoded from the log, and is no copy that could be promoted. */
   readonly isSubscriber?: true
+  /** It archives the log and never replays it. It has no address to find, and cannot be promoted. */
+  readonly isArchiver?: true
 }
 
 /** A promise of a member to keep its log until one reader has it, also while that reader is away. */
@@ -229,6 +232,26 @@ export interface GroupObservation {
   readonly failover?: 'automatic' | 'manual' | 'paused'
   /** By the rule 'primary', said by the primary. Left out if commits go on without any standby. */
   readonly waitsFor?: Confirmation
+  /**
+   * The member refuses or blocks writes to this group, for the reason of this rule. It also reports a reading of the rule, which gives the alert.
+   * It counts if the leader reports it; where several members take writes, if all of them do.
+   */
+  readonly writesRefused?: EngineRuleCode
+  /** Like `writesRefused`, if the member shows a sign of refusing writes and does not reveal whether it does. */
+  readonly writesInDoubt?: EngineRuleCode
+  /** Members that the engine would not promote, or that would lose data by it. Any member may report them, also of itself. */
+  readonly ineligible?: readonly Ineligibility[]
+  /** By the rule 'primary': the members that it replicates from now, if it is a primary itself or has several sources. */
+  readonly sources?: readonly string[]
+  /** By the rule 'primary': this standby restores the log from an archive, and streams from nobody. */
+  readonly isFedFromArchive?: true
+  /**
+   * Reported by a promoted primary: the last position of the former primary that it holds. It has the unit and the streams of `log.last`, and the
+   * lineage that the former primary reported. Left out if it is not known.
+   */
+  readonly forkedAt?: Position
+  /** Reported by the primary: it keeps taking writes without the store that the cluster depends on, while it reaches all members. */
+  readonly hasFailsafe?: true
   /** Left out if the engine has no slots. */
   readonly slots?: readonly SlotObservation[]
   /** By the rule 'primary', said by a standby that gets nothing: the address that it is set to follow, if no known member has it. */
@@ -286,6 +309,9 @@ export interface Reading {
 /** The id of the engine, a dot, and the name of the rule. */
 export type EngineRuleCode = `${string}.${string}`
 
+/** The id of the engine, a dot, and the name of the metric. */
+export type EngineMetricName = `${string}.${string}`
+
 /** The code of the alarm that stays with a member that ended because its disk was full. */
 export const NO_SPACE = 'no-space'
 
@@ -309,6 +335,21 @@ export interface NodeObservation {
   readonly reason?: string
   /** With 'auth-failed': the member was not asked, because its password or key was not kept. */
   readonly lacksSecret?: true
+  /** No member has ever answered at this endpoint, so nothing is known of the cluster behind it. */
+  readonly isUnidentified?: true
+  /** The host:port at which applications connect to this member. */
+  readonly clientAddress?: string
+  /**
+   * What the engine's own failure detector says of other members, by their ids. 'up' needs a sign of life from the last few seconds.
+   * A member of which there is no such evidence is left out.
+   */
+  readonly peerStatus?: Readonly<Record<string, 'up' | 'down'>>
+  /** The engine marks a switchover as planned: it is due, under way, or has just made this member the leader. */
+  readonly isSwitchingOver?: true
+  /** Added by the console to the observation of the member that its canary writes to. */
+  readonly canary?: CanaryResult
+  /** Added by the console if the cluster depends on another. */
+  readonly dependency?: DependencyStatus
   readonly groups: readonly GroupObservation[]
   /** The member told of more groups. They are left out to keep a message small. */
   readonly hasMoreGroups?: true
@@ -319,6 +360,8 @@ export interface NodeObservation {
   readonly storage: { readonly usedBytes: Measured<bigint>; readonly inUseBytes: Measured<bigint>; readonly quotaBytes: Measured<bigint> }
   /** Left out by silent members, older agents and older recordings. */
   readonly vitals?: Vitals
+  /** The values of the metrics that its engine declares, by their names. A metric that was not measured is left out. */
+  readonly metrics?: Readonly<Record<EngineMetricName, number>>
   /** Figures of one engine only, by its own names. */
   readonly extras: Readonly<Record<string, string | number | bigint | boolean>>
 }

@@ -66,7 +66,7 @@ export function deriveGroup(kind: GroupKind, moment: ClusterMoment, asOfMs: numb
   const survey = surveyOf(moment, asOfMs, thresholds, knownData(moment, earlier).lost)
   const state = stateOf(survey, earlier)
   return { kind, survey, earlier, group: {
-    state, leader: leaderClaim(survey, state), fence: fenceClaim(survey), margin: marginOf(survey, state), disagreements: disagreementsOf(survey), lag: lagOf(survey, earlier),
+    state, writes: state === 'quorate' || state === 'at-risk' ? 'accepted' : state === 'no-quorum' ? 'refused' : 'unknown', leader: leaderClaim(survey, state), fence: fenceClaim(survey), margin: marginOf(survey, state), disagreements: disagreementsOf(survey), lag: lagOf(survey, earlier),
     ...(survey.lineup !== null && { configuration: configurationOf(survey, survey.lineup) }), ...(typeof survey.rule === 'object' && { store: storeOf(survey, survey.rule) }),
     ...(survey.lineup === null && (survey.rule === 'primary' || survey.rule === 'last-view') && { rule: survey.rule }),
   } }

@@ -1,5 +1,5 @@
 /** What the pure derivations make of a ClusterMoment. Screens, alerts and the command line show these and derive nothing else. */
-import type { Claim, EngineRuleCode, Fence, GroupKind, Lag, Measured, Position, Reachability, Role, Route, Stage, StoreObservation, SyncState } from '../observation'
+import type { Claim, EngineRuleCode, Fence, GroupKind, Lag, Measured, Position, Reachability, Role, Route, Stage, StoreObservation, SyncState, Writes } from '../observation'
 import type { MetricName } from './metrics'
 import type { ShardsDerivation } from './shards/types'
 
@@ -177,6 +177,8 @@ export interface EngineLimit {
   readonly isEffect?: true
   /** While the rule is broken the cluster refuses writes, although its groups have leaders. */
   readonly stopsWrites?: true
+  /** A reading names an intended layout, such as a pooler in front. The summary repeats it, and it raises no alert. */
+  readonly isLayout?: true
 }
 
 export interface Thresholds {
@@ -248,6 +250,7 @@ export interface StoreDerivation {
 export interface GroupDerivation {
   readonly groupId: string
   readonly state: MemberState
+  readonly writes: Writes
   readonly sentence: Sentence
   readonly leader: Claim<string | null>
   readonly fence: Claim<Fence>

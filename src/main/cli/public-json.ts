@@ -63,9 +63,10 @@ const publicConfiguration = ({ route, members, outside, witnesses, limitedBy, gr
 
 const publicStore = ({ read, write, pairs, onOneDisk, conflicts, heldUp }: StoreDerivation) => ({ read, write, pairs, onOneDisk, conflicts, heldUp })
 
-function publicWords({ state, sentence, leader, fence, margin, disagreements, lag, configuration, store }: Omit<GroupDerivation, 'state' | 'groupId' | 'matrix' | 'positions'> & Pick<ClusterDerivation, 'state'>) {
+function publicWords({ state, writes, sentence, leader, fence, margin, disagreements, lag, configuration, store }: Omit<GroupDerivation, 'state' | 'groupId' | 'matrix' | 'positions'> & Pick<ClusterDerivation, 'state'>) {
   return {
     state,
+    writes,
     sentence: inWords(sentence),
     leaderId: claimed(leader),
     fence: measured(claimed(fence), publicFence),

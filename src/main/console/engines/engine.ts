@@ -30,6 +30,10 @@ export interface Answer {
   readonly moreToTell?: Promise<void>
   /** What runs there, if the name and version of the engine do not say enough, as in one of its modes. */
   readonly label?: string
+  /** The engine's own name for the cluster, which the attach dialog suggests. */
+  readonly clusterName?: string
+  /** If several groups take writes: the one that holds the canary's key. */
+  readonly canaryGroupId?: string
   /** `members` are only those that it could name so far. Nobody is dropped on that word. */
   readonly namesSome?: true
   /** `members` were read in an earlier round. The member is asked again at once, with a new `known`, unless another member has just read the same. */
@@ -46,6 +50,7 @@ export type AskOutcome = { readonly ok: true; readonly answer: Answer } | { read
 export interface Access {
   readonly tls: TlsMaterial | null
   readonly auth: Target['auth']
+  readonly dbAuth?: Target['dbAuth']
   /** Null: the member is connected to from here. */
   readonly tunnel: Tunnel | null
   /** Opens ways to further ports of the member's host. */
@@ -99,6 +104,17 @@ export interface Driver {
   readonly connect: (endpoint: string, access: Access) => Member
   /** The steps of a probe once the transport stands: authentication, status, members. Never throws. */
   readonly examine: (endpoint: string, access: Access, greeting: Greeting, deadlineMs: number) => Promise<Examined>
+  /** Connects and logs in with `access.auth`, the canary's own login, or throws. `endpoint` and `clientAddress` are the leader's. */
+  readonly openCanary?: (leader: { readonly endpoint: string; readonly clientAddress: string | undefined }, access: Access) => Promise<CanaryConnection>
+}
+
+export interface CanaryConnection {
+  /**
+   * Writes once, and waits without a timeout while the commit is blocked. Resolves to null once the engine has confirmed the write, or to the engine's
+   * own error if it refuses writes. Throws for a login, grant or connection error, for a missing table, and if the member says that it no longer leads.
+   */
+  write(): Promise<string | null>
+  close(): void
 }
 
 export interface Examined {

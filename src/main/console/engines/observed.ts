@@ -238,12 +238,12 @@ export class ObservedCluster {
   }
 
   #memberAt(endpoint: string): Member & { readonly isTrusted: boolean } {
-    const { engine, tls, tunnels, target: { auth, options } } = this.#options
+    const { engine, tls, tunnels, target: { auth, dbAuth, options } } = this.#options
     const isTrusted = engine.hasHearsay !== true || auth === null || provesMembers(tls) || isVouched(this.#membership, endpoint)
     const known = this.#members.get(endpoint)
     if (known?.isTrusted === isTrusted) return known
     known?.close()
-    const member = { ...connectMember(engine, endpoint, { tls, auth: isTrusted ? auth : null, options }, tunnels), isTrusted }
+    const member = { ...connectMember(engine, endpoint, { tls, auth: isTrusted ? auth : null, dbAuth, options }, tunnels), isTrusted }
     this.#members.set(endpoint, member)
     return member
   }

@@ -1,5 +1,6 @@
 /** Tries each step towards each endpoint and tells how far it got. Changes nothing. */
 import type { ProbeReport, ProbeStep, ReachCode, Target } from '../../../contract/engines'
+import { CLUSTER_NAME_CHARACTERS_MAX } from '../../../contract/fields'
 import { REACH_CODES } from '../../../contract/reach'
 import { fail, ok, type Failure, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
@@ -89,13 +90,14 @@ function observationsOf(answered: readonly Answered[], atMs: number, path: 'dire
 export async function probe(engine: Engine, target: Target, nowMs: () => number, tunnels: Tunnels | null): Promise<Result<Probed, 'bad-certificate'>> {
   const tls = await loadTls(target.tls, nowMs())
   if (!tls.ok) return fail(tls.error.code, tls.error.message, tls.error.hint)
-  const access = { tls: tls.value, auth: target.auth, options: target.options, ...(tunnels && { tunnels }) }
+  const access = { tls: tls.value, auth: target.auth, dbAuth: target.dbAuth, options: target.options, ...(tunnels && { tunnels }) }
   const reports = await Promise.all([...new Set(target.endpoints)].map((endpoint) => throughTunnel(tunnels, endpoint, (tunnel) => probeEndpoint(engine, endpoint, { ...access, tunnel }))))
   const answered = answeredOf(reports)
   const first = answered[0]?.answer
   const members = new Map(answered.flatMap(({ answer }) => answer.members ?? []).map((member) => [member.id, member]))
   const report: ProbeReport = {
     reachable: first !== undefined, engine: first === undefined ? null : labelOf(engine.name, first), clusterId: first?.clusterId ?? null,
+    ...(first?.clusterName && { clusterName: first.clusterName.replace(/\p{C}/gu, ' ').trim().slice(0, CLUSTER_NAME_CHARACTERS_MAX) }),
     membersFound: [...members.values()].map(({ id, name, addresses }) => ({ id, name: name === '' ? id : name, endpoint: addresses[0] ?? answered.find(({ answer }) => answer.memberId === id)?.endpoint ?? '' })),
     steps: reports.flatMap((each) => each.steps), observations: observationsOf(answered, nowMs(), tunnels === null ? 'direct' : 'ssh'),
   }

@@ -21,8 +21,13 @@ export const ENGINES: readonly [Engine, ...Engine[]] = [
   { ...NATS, driver: () => import('./nats') },
 ]
 
-export const KNOWN_ENGINES: readonly EngineDescription[] = ENGINES.map(({ id, name, tls, defaultPort, fields, options, defaultUser, secondPassword, forgetsMembers, rules }) =>
-  ({ id, name, tls, defaultPort, fields, rules, ...(options && { options }), ...(defaultUser !== undefined && { defaultUser }), ...(secondPassword && { secondPassword }), ...(forgetsMembers && { forgetsMembers }) }))
+const DESCRIBED = [
+  'id', 'name', 'tls', 'defaultPort', 'fields', 'options', 'defaultUser', 'takesDbAuth', 'secondPassword', 'forgetsMembers', 'rules', 'sharedRules', 'metrics', 'canaryTarget',
+] as const satisfies readonly (keyof EngineDescription)[]
+
+/** What the window gets of each engine: data only. */
+export const KNOWN_ENGINES: readonly EngineDescription[] = ENGINES.map((engine) =>
+  Object.fromEntries(DESCRIBED.flatMap((key) => (key in engine ? [[key, engine[key]]] : []))) as unknown as EngineDescription)
 
 /** Null if a newer version of Quorate attached the cluster. */
 export const engineOf = ({ engine }: Pick<Target, 'engine'>): Engine | null => (engine === undefined ? ENGINES[0] : (ENGINES.find(({ id }) => id === engine) ?? null))

@@ -49,7 +49,7 @@ const node = (id: string, stale: boolean): TopologyNode => ({
 })
 function derivation(atMs: number, issues: readonly HealthIssue[], stale: readonly string[] = []): ClusterDerivation {
   return {
-    clusterId: 'c1', atMs, issues, state: 'quorate', need: 'well', sentence: { key: 'state.stopped', parameters: {} },
+    clusterId: 'c1', atMs, issues, state: 'quorate', writes: 'accepted', need: 'well', sentence: { key: 'state.stopped', parameters: {} },
     leader: { value: null, by: '', atMs }, fence: { unknown: 'unreachable', by: '', atMs }, margin: { voters: 3, answering: 3, agreeing: 3, faulty: 0, needed: 2, canLose: 1, critical: [] },
     topology: { nodes: ['n1', 'n2', 'n3'].map((id) => node(id, stale.includes(id))), links: [] }, matrix: { columns: [], rows: [] }, disagreements: [], positions: [], lag: [], groups: [],
   }
