@@ -1,5 +1,7 @@
 // npm run nightly [-- NAME ...]: what takes longer than npm test allows, all of it or the named parts. Exit code 1 if any part failed.
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { ensureDependencies } from './setup/dependencies.mjs'
+import { ensureCurrentEngines } from './setup/engines.mjs'
 import { runStep } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'
 import { ensureNode } from './setup/node.mjs'
@@ -8,8 +10,35 @@ import { say } from './setup/say.mjs'
 
 const vitest = (...files) => [inRoot('node_modules', 'vitest', 'vitest.mjs'), 'run', ...files]
 
+const AGREEMENT_REPORT = inRoot('test-results', 'agreement.ndjson')
+const TABLES = readdirSync(inRoot('test', 'nightly', 'agreement')).flatMap((file) => /^(.+)\.test\.ts$/.exec(file)?.[1] ?? [])
+const CURRENT = { ENGINE_VERSIONS: process.env.ENGINE_VERSIONS ?? 'current' }
+
+function printAgreement() {
+  const rows = readFileSync(AGREEMENT_REPORT, 'utf8').split('\n').filter(Boolean).map((line) => JSON.parse(line))
+  const tally = (some) => `${some.length} situations tried, ${some.filter(({ agrees }) => !agrees).length} disagreed, ${some.filter(({ isUnknown }) => isUnknown).length} unknown for a stated reason`
+  for (const [engine, own] of Map.groupBy(rows, (row) => row.engine)) console.log(`${engine}: ${tally(own)}`)
+  for (const { engine, name } of rows.filter(({ agrees }) => !agrees)) console.log(`DISAGREED: ${engine}: ${name}`)
+  console.log(`In all: ${tally(rows)}`)
+}
+
+function agreementOn(tables) {
+  const before = async () => {
+    await ensureCurrentEngines()
+    mkdirSync(inRoot('test-results'), { recursive: true })
+    writeFileSync(AGREEMENT_REPORT, '')
+  }
+  return { argv: vitest('--project=nightly', ...tables.map((name) => `test/nightly/agreement/${name}.test.ts`)), env: { ...CURRENT, AGREEMENT_REPORT }, before, after: printAgreement }
+}
+
+/** Engines that are named after `agreement` choose its tables. */
+const words = process.argv.slice(2)
+const chosen = words.includes('agreement') ? words.filter((word) => TABLES.includes(word)) : []
+
 /** A new part is a line here: what Node runs, and the environment that makes it long. */
 const PARTS = {
+  agreement: agreementOn(chosen.length > 0 ? chosen : TABLES),
+  'current-engines': { argv: vitest('--project=engines'), env: CURRENT, before: ensureCurrentEngines },
   damage: { argv: vitest('test/integration/damage.test.ts'), env: { DAMAGE_CASES: '1000' } },
   properties: { argv: vitest('src/', 'test/integration/wal'), env: { PROPERTY_SEED: String(Date.now() % 2 ** 31) } },
   disturbances: { argv: vitest('--project=nightly', 'disturbances'), env: {} },
@@ -34,10 +63,10 @@ const PARTS = {
 }
 
 await runStep(async () => {
-  const asked = process.argv.slice(2)
+  const asked = words.filter((word) => !chosen.includes(word))
   const unknown = asked.find((name) => !(name in PARTS))
   if (unknown !== undefined) {
-    console.error(`There is no part "${unknown}". Parts: ${Object.keys(PARTS).join(', ')}`)
+    console.error(`There is no part "${unknown}". Parts: ${Object.keys(PARTS).join(', ')}. After agreement: ${TABLES.join(', ')}.`)
     process.exitCode = 2
     return
   }
@@ -45,8 +74,10 @@ await runStep(async () => {
   await ensureNode(import.meta.url)
   const failed = []
   for (const name of asked.length > 0 ? asked : Object.keys(PARTS)) {
-    const { argv, env } = PARTS[name]
+    const { argv, env, before, after } = PARTS[name]
+    await before?.()
     const code = await runInForeground(process.execPath, argv, { cwd: inRoot(), env: { ...process.env, ...env } })
+    after?.()
     if (code !== 0) failed.push(name)
     say.done(`${code === 0 ? 'passed' : 'FAILED'}: ${name}`)
   }
