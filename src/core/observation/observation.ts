@@ -335,6 +335,8 @@ export interface NodeObservation {
   readonly reason?: string
   /** With 'auth-failed': the member was not asked, because its password or key was not kept. */
   readonly lacksSecret?: true
+  /** With 'tunnel-down': the first host on the route that cannot be reached, such as a jump host. */
+  readonly unreachedHost?: string
   /** No member has ever answered at this endpoint, so nothing is known of the cluster behind it. */
   readonly isUnidentified?: true
   /** The host:port at which applications connect to this member. */

@@ -137,6 +137,7 @@ export type IssueCode =
   | 'data-lost' | 'node-failed' | 'member-damaged' | 'link-failed' | 'high-latency' | 'low-availability' | 'no-leader' | 'members-disagree'
   | 'quorum-at-risk' | 'quorum-lost' | 'replication-lag' | 'engine-alarm' | 'misbehaviour' | 'host-away' | 'host-disk' | 'host-memory' | 'host-cpu' | 'host-clock'
   | 'leader-changes' | 'slow-disk' | 'quota' | 'certificate-expiry' | 'clock-offset' | 'two-primaries' | 'standby-astray' | EngineRuleCode
+  | 'not-observed' | 'cannot-take-over' | 'canary-refused' | 'canary-failed' | 'dependency-down'
   | 'transaction-in-doubt' | 'saga-stuck' | 'move-waits' | 'move-taken-back' | 'group-over-bound'
 
 export type Severity = 'info' | 'warning' | 'critical'
