@@ -28,6 +28,7 @@ const TESTS = [
   command('etcd', 'etcd-server'),
   command('etcdctl', 'etcd-client'),
   command('pg_ctlcluster', 'postgresql'),
+  command('pgbouncer', 'pgbouncer'),
   command('patroni', 'patroni'),
   command('/usr/lib/python3/dist-packages/etcd', 'python3-etcd'),
   command('redis-server', 'redis-server'),

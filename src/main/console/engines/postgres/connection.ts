@@ -7,8 +7,6 @@ import type { Line } from '../line'
 import { badAnswer, noRights, plainToTls, tlsToPlain, trouble, TroubleError, wrongPassword, type Trouble } from '../trouble'
 import { ASK_FOR_TLS, POSTGRES, USUAL } from './description'
 
-/** The server gives up a question after this time, so that none stays behind when Quorate has given up. */
-const STATEMENT_TIMEOUT_MS = 10_000
 const MESSAGE_CHARACTERS_MAX = 200
 /** For the login, or for one question. A few bytes of a message can make `pg` copy all that it has received. */
 const MESSAGES_MAX = 100
@@ -77,8 +75,8 @@ const wantsCleartext = ({ endpoint }: Line): Trouble => trouble('auth-failed', '
   `Use scram-sha-256 in pg_hba.conf, or ${addressOf(POSTGRES, endpoint, true)}. To send it anyway, add cleartext=allow.`)
 
 export interface Connection {
-  /** The rows, each a list of its values. */
-  query(text: string): Promise<unknown>
+  /** The rows of the last statement, each a list of its values. */
+  query(text: string): Promise<readonly unknown[] | undefined>
   close(): void
 }
 
@@ -87,12 +85,14 @@ export async function connectOn(line: Line): Promise<Connection> {
   const { auth, tls, options } = line.access
   const stream = new Dialled(await socketOn(line))
   const settings = {
-    stream: () => stream, host: 'line', port: line.port, ssl: false, sslnegotiation: 'postgres', replication: 'false', client_encoding: 'utf8', connectionTimeoutMillis: 0,
-    user: userOf(line), database: databaseOf(line), application_name: 'quorate',
+    stream: () => stream, host: 'line', port: line.port, ssl: false, sslnegotiation: 'postgres', client_encoding: 'utf8', connectionTimeoutMillis: 0,
+    user: userOf(line), database: databaseOf(line),
     password: () => auth?.password || Promise.reject(new TroubleError(wrongPassword(line.endpoint, null))),
-    options: `-c search_path=pg_catalog -c statement_timeout=${STATEMENT_TIMEOUT_MS} -c default_transaction_read_only=on`,
   } as const
   const client = new pg.Client(settings).on('error', () => undefined)
+  // Poolers refuse most other startup parameters, and `pg` would add those of PGOPTIONS and PGREPLICATION.
+  const startup = { user: settings.user, database: settings.database, application_name: 'quorate' }
+  Object.assign(client, { getStartupConf: () => startup })
   // Addresses that members hint at are tried too, and anybody may listen there.
   if ((tls === null || tls.verify === 'none') && options?.['cleartext'] !== 'allow') {
     client.connection.on('authenticationCleartextPassword', () => { throw new TroubleError(wantsCleartext(line)) })
@@ -107,7 +107,7 @@ export async function connectOn(line: Line): Promise<Connection> {
   return {
     query: async (text) => {
       messages = 0
-      return (await client.query({ text, rowMode: 'array' })).rows
+      return [await client.query({ text, rowMode: 'array' })].flat().at(-1)?.rows
     },
     close: () => { client.end().catch(() => undefined) },
   }
@@ -124,11 +124,16 @@ function notAdmitted(line: Line, said: string): Trouble {
     : trouble('no-rights', 'auth-failed', 'auth', `${endpoint} does not admit this user: ${said}.`, `Add to pg_hba.conf: ${entry}`)
 }
 
+/** The server's own text of an error, bounded and without the password. */
+export function messageOf({ access: { auth } }: Line, { message }: Error): string {
+  return (auth?.password ? String(message).replaceAll(auth.password, '…') : String(message)).slice(0, MESSAGE_CHARACTERS_MAX)
+}
+
 /** By the codes of "Appendix A. PostgreSQL Error Codes". Null if the error is not the server's word. */
 export function refusalOf(line: Line, error: unknown): Trouble | null {
   if (!(error instanceof pg.DatabaseError)) return null
   const { endpoint, access: { auth } } = line
-  const said = (auth?.password ? String(error.message).replaceAll(auth.password, '…') : String(error.message)).slice(0, MESSAGE_CHARACTERS_MAX)
+  const said = messageOf(line, error)
   switch (error.code ?? '') {
     case '28P01':
       return wrongPassword(endpoint, auth)

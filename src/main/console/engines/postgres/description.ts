@@ -1,9 +1,11 @@
 import type { Expected } from '../engine'
+import { METRICS } from './metrics'
 import { RULES } from './rules'
 
 /** The SSLRequest message. A server answers it with one letter, before any authentication. */
 export const ASK_FOR_TLS = '\x00\x00\x00\x08\x04\xd2\x16\x2f'
 export const USUAL = { user: 'postgres', database: 'postgres' } as const
+export const CANARY_TABLE = 'public.quorate_canary'
 
 export const POSTGRES: Expected = {
   id: 'postgres', name: 'PostgreSQL', defaultPort: 5432, otherSchemes: ['postgresql'], defaultUser: USUAL.user,
@@ -16,5 +18,7 @@ export const POSTGRES: Expected = {
     { name: 'cleartext', label: { en: 'Password in clear text (refuse or allow)', 'zh-CN': '明文密码（refuse 或 allow）' }, usual: 'refuse' },
   ],
   greeting: { send: ASK_FOR_TLS, pattern: /^[SN]$/ }, startsPlain: true, forgetsMembers: true, rules: RULES,
+  metrics: METRICS, canaryTarget: CANARY_TABLE,
+  sharedRules: ['quorum-lost', 'no-leader', 'two-primaries', 'standby-astray', 'quorum-at-risk', 'clock-offset'],
   atHand: () => import('./at-hand'),
 }

@@ -21,16 +21,20 @@ const OLDEST = { name: '12', number: 120_000 }
 const SIZE_EVERY_MS = 60_000
 const SIZE_TIMEOUT_MS = 400
 
-async function ask<Schema extends v.GenericSchema>(client: Connection, text: string, schema: Schema): Promise<v.InferOutput<Schema>> {
-  return fitted(schema, jsonOf(fitted(v.tuple([v.tuple([v.string()])]), await client.query(text))[0][0]))
+/** The server gives up a query after this time, so that none stays behind when Quorate has given up. */
+const STATEMENT_TIMEOUT_MS = 10_000
+
+/** Settings last for the one transaction: a pooler hands the server's connection to another client after it. */
+async function ask<Schema extends v.GenericSchema>(
+  client: Connection, text: string, schema: Schema, timeoutMs = STATEMENT_TIMEOUT_MS,
+): Promise<v.InferOutput<Schema>> {
+  const settings = `set transaction read only; set local search_path = pg_catalog; set local statement_timeout = ${timeoutMs}`
+  const [[json]] = fitted(v.tuple([v.tuple([v.string()])]), await client.query(`${settings}; ${text}`))
+  return fitted(schema, jsonOf(json))
 }
 
-async function sizeOf(client: Connection): Promise<Measured<bigint>> {
-  await client.query(`set statement_timeout = ${SIZE_TIMEOUT_MS}`)
-  const bytes = await ask(client, SIZE, sizeSchema).catch(() => unknown('not-measured'))
-  await client.query('reset statement_timeout')
-  return bytes
-}
+const sizeOf = (client: Connection): Promise<Measured<bigint>> =>
+  ask(client, SIZE, sizeSchema, SIZE_TIMEOUT_MS).catch(() => unknown('not-measured'))
 
 /** Gives the same value again until it is `everyMs` old. */
 function keptFor<Value>(everyMs: number): (find: () => Promise<Value>) => Promise<Value> {
@@ -38,7 +42,7 @@ function keptFor<Value>(everyMs: number): (find: () => Promise<Value>) => Promis
   return (find) => (kept = kept !== null && performance.now() - kept.atMs < everyMs ? kept : { atMs: performance.now(), value: find() }).value
 }
 
-function open(line: Line): Session {
+export function openSession(line: Line): Session {
   let standing: { readonly client: Connection; readonly version: string } | null = null
   const [size, neighbours] = [keptFor<Measured<bigint>>(SIZE_EVERY_MS), keptFor<number[]>(HINT_RETRY_MS)]
 
@@ -70,4 +74,5 @@ function open(line: Line): Session {
   }
 }
 
-export const { connect, examine } = driverOf(POSTGRES, open)
+export const { connect, examine } = driverOf(POSTGRES, openSession)
+export { openCanary } from './canary'
