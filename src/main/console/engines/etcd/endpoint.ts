@@ -10,7 +10,7 @@ import { ANSWER_BYTES_MAX } from '../limits'
 import type { TlsMaterial } from '../pem'
 import type { Tunnel } from '../ports'
 import { splitEndpoint } from '../transport'
-import { authenticateSchema, memberListSchema, METHODS, statusSchema, type EtcdMember, type EtcdStatus } from './protocol'
+import { authenticateSchema, memberListSchema, METHODS, rangeSchema, statusSchema, type EtcdMember, type EtcdStatus } from './protocol'
 
 export type CallOutcome<Value> = { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly error: ServiceError }
 
@@ -76,6 +76,18 @@ export class EtcdEndpoint {
     return answer.ok ? { ok: true, value: answer.value.token } : answer
   }
 
+  /** The value of a key as this member has it, also without a quorum; null if there is no such key. */
+  async get(key: string, token: string | null, deadlineMs: number): Promise<CallOutcome<string | null>> {
+    const request = { key: Buffer.from(key), serializable: true }
+    const answer = await this.#call(METHODS.range, request, rangeSchema, token, deadlineMs)
+    return answer.ok ? { ok: true, value: answer.value.kvs[0]?.value.toString() ?? null } : answer
+  }
+
+  /** Has no deadline: etcd itself gives up on a commit after its request timeout. */
+  put(key: string, value: string, token: string | null): Promise<CallOutcome<unknown>> {
+    return this.#call(METHODS.put, { key: Buffer.from(key), value: Buffer.from(value) }, v.unknown(), token, Infinity)
+  }
+
   /** A connection that lost its other end without a word would be waited on for minutes. Calls still open on it are cut off. */
   redial(): void {
     const old = this.#client
@@ -92,6 +104,8 @@ export class EtcdEndpoint {
   ): Promise<CallOutcome<v.InferOutput<Schema>>> {
     const metadata = new Metadata()
     if (token !== null) metadata.set('token', token)
+    // Without a leader the member then fails the call at once, and does not wait for an election.
+    if (method === METHODS.authenticate) metadata.set('hasleader', 'true')
     const outcome = await new Promise<CallOutcome<object>>((resolve) => {
       this.#client.makeUnaryRequest(method.path, method.requestSerialize, method.responseDeserialize, request, metadata,
         { deadline: deadlineMs }, (error, value) => {

@@ -5,8 +5,9 @@ import { refused, timedOut, trouble, wrongEngine, type Trouble } from '../troubl
 import { ETCD } from './description'
 
 /** True if a new token may help. */
-export const isStaleToken = (error: ServiceError): boolean =>
-  error.code === Code.UNAUTHENTICATED && /auth(?:entication)? token/i.test(error.details)
+export const isStaleToken = ({ details }: ServiceError): boolean =>
+  /invalid auth token|revision (?:of auth store|in header) is old/.test(details)
+export const isAuthDisabled = ({ details }: ServiceError): boolean => details.includes('authentication is not enabled')
 
 /** Where the text of a failed call says too little, `vague` is set and the transport should be looked at. */
 export type GrpcTrouble = Trouble & { readonly vague: boolean }
@@ -21,7 +22,7 @@ export function fromGrpc(endpoint: string, error: ServiceError, step: ProbeStep[
   if (/authentication failed, invalid user ID or password/i.test(details)) {
     return rejected(`${endpoint} does not accept the user name or the password.`, 'Check both, then authenticate again.')
   }
-  if (/authentication is not enabled/i.test(details)) {
+  if (isAuthDisabled(error)) {
     return rejected(`${endpoint} has no authentication enabled.`, 'Attach the cluster without user and password.')
   }
   if (code === Code.UNAUTHENTICATED || code === Code.PERMISSION_DENIED || /user name is empty/i.test(details)) {

@@ -9,6 +9,8 @@ import { fromGrpc } from './failure'
 import { AUTHENTICATE_TIMEOUT_MS } from './limits'
 import { answerOf, type EtcdAnswer } from './observation'
 
+export { openCanary, readKey } from './keys'
+
 interface AuthReport {
   readonly step: ProbeStep | null
   readonly trouble: Trouble | null

@@ -35,6 +35,12 @@ const DESCRIPTOR: Parameters<typeof fromJSON>[0] = {
         MemberListResponse: { fields: { header: field('ResponseHeader', 1), members: repeated('Member', 2) } },
         AuthenticateRequest: { fields: { name: field('string', 1), password: field('string', 2) } },
         AuthenticateResponse: { fields: { header: field('ResponseHeader', 1), token: field('string', 2) } },
+        RangeRequest: { fields: { key: field('bytes', 1), serializable: field('bool', 7) } },
+        KeyValue: { fields: { value: field('bytes', 5) } },
+        RangeResponse: { fields: { kvs: repeated('KeyValue', 2) } },
+        PutRequest: { fields: { key: field('bytes', 1), value: field('bytes', 2) } },
+        PutResponse: { fields: {} },
+        KV: { methods: { Range: unary('RangeRequest', 'RangeResponse'), Put: unary('PutRequest', 'PutResponse') } },
         Maintenance: { methods: { Status: unary('StatusRequest', 'StatusResponse') } },
         Cluster: { methods: { MemberList: unary('MemberListRequest', 'MemberListResponse') } },
         Auth: { methods: { Authenticate: unary('AuthenticateRequest', 'AuthenticateResponse') } },
@@ -54,6 +60,8 @@ export const METHODS = {
   status: method('Maintenance', 'Status'),
   memberList: method('Cluster', 'MemberList'),
   authenticate: method('Auth', 'Authenticate'),
+  range: method('KV', 'Range'),
+  put: method('KV', 'Put'),
 } as const
 
 /** For a server in a test. */
@@ -61,6 +69,7 @@ export const SERVICES = {
   maintenance: loaded['etcdserverpb.Maintenance'] as ServiceDefinition,
   cluster: loaded['etcdserverpb.Cluster'] as ServiceDefinition,
   auth: loaded['etcdserverpb.Auth'] as ServiceDefinition,
+  kv: loaded['etcdserverpb.KV'] as ServiceDefinition,
 } as const
 
 const u64 = v.pipe(v.string(), v.regex(/^-?\d{1,20}$/), v.transform((text) => BigInt(text)))
@@ -91,6 +100,8 @@ export const memberListSchema = v.object({
 export type EtcdMember = v.InferOutput<typeof memberListSchema>['members'][number]
 
 export const authenticateSchema = v.object({ token: v.string() })
+
+export const rangeSchema = v.object({ kvs: v.array(v.object({ value: v.instance(Buffer) })) })
 
 /** How Status writes "there is no leader". */
 export const NO_LEADER = '0'
