@@ -1,9 +1,12 @@
+import { HOST_SENTENCES } from './host-sentences'
+
 /**
  * Every sentence that the console service itself says in events and notices, in English, with its parameters in braces: the
  * checklist for catalogues in other languages. What derivations and alerts say is in core/observe. A parameter whose name
  * ends in `Ms` is a duration, to be written as people do.
  */
 export const CONSOLE_SENTENCES = {
+  ...HOST_SENTENCES,
   'event.console-started': 'Quorate {version} was started.',
   'event.console-stopped': 'Quorate was stopped.',
   'event.console-gap-filled': 'This console was away. The hosts had recorded the last {forMs}, which is in the history now.',
@@ -15,6 +18,7 @@ export const CONSOLE_SENTENCES = {
   'event.cluster-started': '{cluster} was started.',
   'event.cluster-stopped': '{cluster} was stopped.',
   'event.cluster-attached': '{cluster} was attached.',
+  'event.cluster-detached': '{cluster} was detached. Its history was kept.',
   'event.load-started': 'A load was started: {clients} clients.',
   'event.load-stopped': 'The load was stopped.',
   'event.probe-started': 'A probe of the promise {level} was started, for {seconds} s.',
@@ -123,6 +127,7 @@ export const CONSOLE_SENTENCES = {
   'incident.cost.failed': '{count} write waited, {failed} failed or timed out. | {count} writes waited, {failed} failed or timed out.',
   'incident.unseen': 'This console was away for {forMs} and did not see what happened meanwhile.',
   'incident.cut-short': 'Then the cluster was stopped.',
+  'incident.detached': 'Then the cluster was detached.',
   'incident.over': 'Over after {forMs}:',
   'cause.lab': 'This fault was made on purpose, in the Lab or at the command line.',
   'cause.stepped-down': 'The leader was too slow for a moment, or somebody moved leadership without this console.',
@@ -150,6 +155,7 @@ export const CONSOLE_SENTENCES = {
   'notice.metrics-port': 'Prometheus cannot scrape Quorate at {address}: {reason} Choose another port in the settings.',
   'notice.prometheus-set-aside': 'The list of Prometheus servers could not be read. It was kept as {file}. Name them again.',
   'notice.clusters-set-aside': 'The list of clusters could not be read. It was kept as {file}, and a new one was started.',
+  'notice.detached-set-aside': 'The list of detached clusters could not be read. It was kept as {file}. Attached again, they start with an empty history.',
   'notice.settings-set-aside': 'The settings could not be read. They were kept as {file}, and the defaults hold.',
   'notice.alert-rules-set-aside': 'The rules of alerts could not be read. They were kept as {file}, and the default rules are in force.',
   'notice.silences-set-aside': 'The silences could not be read. They were kept as {file}, and nothing is silenced.',

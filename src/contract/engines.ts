@@ -173,7 +173,10 @@ export const enginesContract = {
   'engines.addEndpoint': call<null>()(v.object({ clusterId, endpoint: endpointSchema }), [...REACH_ERRORS]),
   /** Takes a member off the list that its engine has forgotten. Refused while a member still names it. */
   'engines.forget': call<null>()(v.object({ clusterId, nodeId }), ['still-a-member']),
-  'engines.detach': call<null>()(v.object({ clusterId }), []),
+  /** History, incidents and rules stay unless `deleteHistory` is set, which also works on a cluster that is detached already. */
+  'engines.detach': call<null>()(v.object({ clusterId, deleteHistory: v.exactOptional(v.boolean()) }), []),
+  /** The detached clusters whose history was kept, oldest first. */
+  'engines.detached': call<readonly Pick<ClusterInfo, 'id' | 'name' | 'engine'>[]>()(v.object({}), []),
   /** The target without its secrets, for the form that edits it. */
   'engines.target': call<{ readonly target: Target; readonly secretsHeld: 'none' | 'kept' | 'memory' | 'missing' }>()(v.object({ clusterId }), []),
 } as const

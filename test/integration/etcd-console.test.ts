@@ -74,6 +74,8 @@ describe.skipIf(!etcdInstalled())('an attached etcd', () => {
     await untilState(second.client, clusterId, 'quorate', 30_000)
     expect(value(await second.client.call('engines.detach', { clusterId }))).toBeNull()
     expect(value(await second.client.call('clusters.list', {}))).toEqual([])
+    expect(value(await second.client.call('history.extent', { clusterId })).fromMs).not.toBeNull()
+    value(await second.client.call('engines.detach', { clusterId, deleteHistory: true }))
     expect(value(await second.client.call('history.extent', { clusterId }))).toEqual({ fromMs: null, toMs: null })
   })
 })

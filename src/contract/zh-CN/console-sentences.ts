@@ -1,7 +1,9 @@
 import type { ConsoleSentenceKey } from '../console-sentences'
+import hostSentences from './host-sentences'
 
 /** What the console service itself says in events and notices. The English is in the contract. */
 export default {
+  ...hostSentences,
   'event.console-started': 'Quorate {version} 已启动。',
   'event.console-stopped': 'Quorate 已停止。',
   'event.console-gap-filled': '此控制台曾离线。主机记录了最近 {forMs} 的观测，现已补入历史。',
@@ -13,6 +15,7 @@ export default {
   'event.cluster-started': '{cluster} 已启动。',
   'event.cluster-stopped': '{cluster} 已停止。',
   'event.cluster-attached': '已接入 {cluster}。',
+  'event.cluster-detached': '已断开 {cluster}，其历史记录已保留。',
   'event.load-started': '已开始施加负载：{clients} 个客户端。',
   'event.load-stopped': '负载已停止。',
   'event.probe-started': '已开始探测承诺 {level}，持续 {seconds} 秒。',
@@ -121,6 +124,7 @@ export default {
   'incident.cost.failed': '{count} 次写入等待，{failed} 次失败或超时。',
   'incident.unseen': '本控制台离开了 {forMs}，没有看到其间发生的事。',
   'incident.cut-short': '随后集群被停止。',
+  'incident.detached': '随后集群被断开接入。',
   'incident.over': '已结束，历时 {forMs}：',
   'cause.lab': '这个故障是在实验室或命令行中有意制造的。',
   'cause.stepped-down': '领导者一时过慢，或有人绕过本控制台转移了领导权。',
@@ -148,6 +152,7 @@ export default {
   'notice.metrics-port': 'Prometheus 无法在 {address} 抓取 Quorate：{reason} 请在设置中另选一个端口。',
   'notice.prometheus-set-aside': '无法读取 Prometheus 服务器列表。原文件已保留为 {file}。请重新填写。',
   'notice.clusters-set-aside': '集群列表无法读取，已另存为 {file}，并新建了一份。',
+  'notice.detached-set-aside': '已断开集群的列表无法读取，已另存为 {file}。这些集群再次接入时，历史记录将从头开始。',
   'notice.settings-set-aside': '设置无法读取，已另存为 {file}，现采用默认值。',
   'notice.alert-rules-set-aside': '告警规则无法读取，已另存为 {file}，现采用默认规则。',
   'notice.silences-set-aside': '静默列表无法读取，已另存为 {file}，现在没有任何静默。',

@@ -52,11 +52,6 @@ function onAttached(dataDirectory: string, name: string, work: (client: ConsoleC
   }, { onlyLooks: true })
 }
 
-export const detach = (dataDirectory: string, name: string): Promise<Outcome> => onAttached(dataDirectory, name, async (client, cluster) => {
-  const detached = await client.call('engines.detach', { clusterId: cluster.id })
-  return detached.ok ? told(`${cluster.name} is detached. Its members were not touched.`, cluster) : failed(detached.error)
-})
-
 export const forget = (dataDirectory: string, name: string, member: string): Promise<Outcome> => onAttached(dataDirectory, name, async (client, cluster) => {
   const view = await client.call('clusters.view', { clusterId: cluster.id })
   if (!view.ok) return failed(view.error)

@@ -4,7 +4,8 @@ import { PORT_MAX, PORT_MIN } from '../../contract/fields'
 import { checkShards, COMMIT_PROTOCOLS, SHARD_NODES_MAX, SHARD_NODES_MIN, SHARDS_MAX, THREE_PHASE_WARNING } from '../../contract/shards'
 import type { ProtocolDescription, ProtocolName } from '../../core/machine'
 import { checkShape, OPTION_NAMES, PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
-import { attachAddress, detach, forget } from './attached'
+import { attachAddress, forget } from './attached'
+import { detach } from './detach'
 import { EXIT_CODES_HELP } from './exit-codes'
 import { dataOption, faultCommand, type Finish } from './fault-command'
 import { memberCommands } from './member-command'
@@ -124,7 +125,9 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
       if (!read.ok) return failed(read.error)
       return read.value.kind === 'address' ? attachAddress(given.data, read.value, name, given) : attach(given.data, { host: text, ...(name !== undefined && { name }), ...sshOptions(given) }, given.nodeFile)
     })).addHelpText('after', `\n${ADDRESSES_HELP}`)
-  add('detach <name>', 'no longer observe a cluster that was attached by its address', (given, name = '') => detach(given.data, name))
+  add('detach <name>', 'no longer observe a cluster that was attached by its address; its history is kept',
+    (given: Given & { deleteHistory?: boolean }, name = '') => detach(given.data, name, given.deleteHistory === true))
+    .option('--delete-history', 'delete its history, incidents and alert rules too; also of a cluster that is detached already')
   add('forget <name> <member>', 'take a member off the list that its engine has forgotten', (given, name = '', member = '') => forget(given.data, name, member))
   add('status [name]', 'nodes, processes and faults in force', (given, name) => status(given.data, name, given))
   cluster.addCommand(faultCommand(options.dataDirectory, finish))

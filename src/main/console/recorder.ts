@@ -12,10 +12,10 @@ import type { Settings } from '../../contract/system'
 import { fail, ok, type Result } from '../../core/base'
 import { shareOf, type HostFigures } from '../../core/host'
 import { isUnknown, type ClusterMoment, type Measured } from '../../core/observation'
-import { samplesOfLag, withHostIssues, type HostWord, type Sample, type Sentence } from '../../core/observe'
+import { derive, samplesOfLag, withHostIssues, type HostWord, type Sample, type Sentence } from '../../core/observe'
 import type { Handlers } from '../../wire/handlers'
 import { Backfill, type BackfillOptions } from './backfill'
-import { recordedEvent, type NewEvent } from './events'
+import { consoleEvent, recordedEvent, type NewEvent } from './events'
 import { Health, Receivers, type AlertPersistence, type AlertTransition, type KeptList } from './health'
 import { groupsWithFigures, historyHandlers, openHistory, type History } from './history'
 import { Incidents, startingIn, type Scene } from './incidents'
@@ -33,6 +33,8 @@ export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thre
   /** Opens what the user has set about alerts. */
   readonly kept: (name: 'alert-rules' | 'silences' | 'receivers') => KeptList
   readonly cluster: (clusterId: string) => ClusterInfo | null
+  /** A cluster whose history was kept when it was detached. */
+  readonly detached?: (clusterId: string) => Pick<ClusterInfo, 'name' | 'kind' | 'engine'> | undefined
   readonly lab: (clusterId: string) => Scene['lab']
   /** What the hosts of a cluster say. */
   readonly hosts: (clusterId: string) => readonly HostWord[]
@@ -70,7 +72,7 @@ export class Recorder {
       alerts: this.history?.alerts ?? NOT_KEPT,
       kept: given.kept,
       isKnown: (clusterId) => given.cluster(clusterId) !== null,
-      engineRules: (clusterId) => ENGINES.flatMap(({ id, rules }) => (clusterId === null || given.cluster(clusterId)?.kind === id ? rules : [])),
+      engineRules: (clusterId) => ENGINES.flatMap(({ id, rules }) => (clusterId === null || this.describe(clusterId)?.kind === id ? rules : [])),
       nowMs: given.options.nowMs,
       isPaused: (clusterId) => given.cluster(clusterId)?.paused ?? true,
       onTransition: (alert, kind) => this.event(alertEvent(alert, kind, given.options.nowMs())),
@@ -139,6 +141,19 @@ export class Recorder {
     this.history?.recordSamples(HOSTS_HISTORY, hostSamples(name, atMs, figures))
   }
 
+  /** The cluster is off the list. Its open alerts and incidents end; all else stays. */
+  detach(clusterId: string): void {
+    const atMs = this.given.options.nowMs()
+    this.together(() => {
+      // A cluster that is not listed counts as paused, which resolves its alerts.
+      this.health.observe(derive({ clusterId, atMs, expected: [], observations: [] }, atMs))
+      this.incidents.detach(clusterId, atMs)
+      this.event(consoleEvent('operation-cluster-detached', 'event.cluster-detached', { atMs, clusterId }, { cluster: this.describe(clusterId)?.name ?? clusterId }))
+    })
+    this.sentences.delete(clusterId)
+    this.history?.breakOff(clusterId)
+  }
+
   /** Removes everything recorded of a cluster. */
   forget(clusterId: string): void {
     this.health.forget(clusterId)
@@ -176,13 +191,17 @@ export class Recorder {
     this.history?.close()
   }
 
+  private describe(clusterId: string): Pick<ClusterInfo, 'name' | 'kind' | 'engine'> | undefined {
+    return this.given.cluster(clusterId) ?? this.given.detached?.(clusterId)
+  }
+
   private openReceivers(): Receivers {
-    const { kept, notices, cluster, options: { secrets, nowMs, onlyRecords, mayRun = () => Promise.resolve(false) } } = this.given
+    const { kept, notices, cluster, options: { secrets, nowMs, onlyRecords, onlyLooks, mayRun = () => Promise.resolve(false) } } = this.given
     const receivers = new Receivers({
       kept: kept('receivers'), secrets, nowMs, mayRun, nameOf: (clusterId) => cluster(clusterId)?.name ?? null, sentenceOf: (clusterId) => this.sentences.get(clusterId),
       onFailure: ({ id, name }, reason) => (reason === null ? notices.withdraw(`receiver-${id}`) : notices.raise(`receiver-${id}`, 'warning', 'notice.receiver-fails', { name, reason })),
     })
-    if (onlyRecords === true) return receivers
+    if (onlyRecords === true || onlyLooks === true) return receivers
     this.health.onChange(() => receivers.follow(this.health.open()))
     receivers.follow(this.health.open())
     return receivers

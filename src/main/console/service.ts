@@ -39,7 +39,7 @@ import { followNetworks, Hosts, localHost, portOwner, type Roaming } from './hos
 import { openNetwork, removeDeadTunnels, Tunnels } from '../ssh'
 import { openKeptSecrets } from './kept-secrets'
 import { createQuestionDesk, type QuestionDesk } from './questions'
-import { createRegistry, oldRecordsSchema, registrySchema, type Registry } from './registry'
+import { createRegistry, detachedSchema, oldRecordsSchema, registrySchema, type Registry } from './registry'
 import { Sandbox } from './sandbox'
 import { createSandboxCluster, loadHandlers, sandboxHandlers, startTelling, type SandboxHandlersOptions } from './sandbox-handlers'
 import { shardHandlers } from './shard-handlers'
@@ -132,7 +132,8 @@ export class ConsoleService {
     })
     const list = this.document('clusters.json', registrySchema, { version: 2, clusters: [] }, 'notice.clusters-set-aside')
     this.fresh = list.isNew
-    this.registry = createRegistry(list, () => { this.badge.listChanged(); this.lists.publish(this.registry.list()) })
+    const detached = this.document('detached.json', detachedSchema, [], 'notice.detached-set-aside')
+    this.registry = createRegistry(list, () => { this.badge.listChanged(); this.lists.publish(this.registry.list()) }, detached)
     takeUpOldRecords(this.document('engines.json', oldRecordsSchema, { engines: [] }, 'notice.engines-set-aside'), this.directory.file('engines.json'), this.registry)
     this.recorder = new Recorder({
       options, directory: directory.path, notices: this.notices, settings: () => this.settings.get(), thresholds: (clusterId) => this.thresholds(clusterId),
@@ -140,6 +141,7 @@ export class ConsoleService {
       kept: (name) => this.document(`${name}.json`, v.array(v.unknown()), [], `notice.${name}-set-aside`),
       lab: (clusterId) => this.sandbox.cluster(clusterId)?.state() ?? null, onPlanned: (clusterId) => this.live.planned(clusterId),
       hosts: (clusterId) => this.usedHosts.wordsOn(clusterId), cluster: (clusterId) => this.registry.get(clusterId),
+      detached: (clusterId) => this.registry.detached().find(({ id }) => id === clusterId),
     })
     this.recorder.health.onChange(() => this.badge.renew())
     this.live = createLive({ nowMs, zonesOf: this.registry.zonesOf, delayMs: () => this.sleep.delayMs(), thresholds: (clusterId) => this.thresholds(clusterId), onSettled: (settled) => this.settled(settled) })
@@ -270,7 +272,7 @@ export class ConsoleService {
         this.tellOfSecrets()
         this.recorder.event(consoleEvent('operation-cluster-attached', 'event.cluster-attached', { atMs: nowMs(), clusterId: id }, { cluster: name }))
       },
-      onDetached: (clusterId) => this.forget(clusterId),
+      onDetached: (clusterId, keepsHistory) => this.forget(clusterId, keepsHistory),
     })
   }
 
@@ -336,10 +338,11 @@ export class ConsoleService {
     this.recorder.event(consoleEvent('console-gap', 'event.console-gap', { atMs: toMs, clusterId: null }, { forMs: toMs - fromMs }))
   }
 
-  private forget(clusterId: string): void {
+  private forget(clusterId: string, keepsHistory = false): void {
     this.live.remove(clusterId)
     this.before.delete(clusterId)
-    this.recorder.forget(clusterId)
+    if (keepsHistory) this.recorder.detach(clusterId)
+    else this.recorder.forget(clusterId)
     this.prometheus.forget(clusterId)
   }
 

@@ -32,7 +32,7 @@ type Work = (records: Records) => Promise<Result<Outcome>>
 export const recordsCommand = (name: string, description: string, dataDirectory: string): Command =>
   new Command(name).description(description).option('--json', 'for programs (docs/json.md)').addOption(dataOption(dataDirectory))
 
-function choose(clusters: readonly ClusterInfo[], name: string | undefined): Result<string | null> {
+function choose(clusters: readonly Pick<ClusterInfo, 'id' | 'name'>[], name: string | undefined): Result<string | null> {
   if (name === undefined) return ok(null)
   const found = clusters.find((each) => each.id === name) ?? clusters.find((each) => each.name === name)
   return found ? ok(found.id) : fail('not-found', `There is no cluster called ${name}.`, clusters.length === 0 ? 'There is none at all.' : `There are: ${clusters.map((each) => each.name).join(', ')}.`)
@@ -45,8 +45,10 @@ async function inFolder(folder: string, cluster: string | undefined, work: Work,
   try {
     const listed = await client.call('clusters.list', {}, { timeoutMs: ANSWER_TIMEOUT_MS })
     if (!listed.ok) return fail(listed.error.code, listed.error.message, `The console on ${folder} may hang or be suspended. Resume it or end it, then try again.`)
-    const chosen = choose(listed.value, cluster)
-    const result = chosen.ok ? await work({ client, isLive, warn, clusterId: chosen.value, nameOf: (clusterId) => listed.value.find(({ id }) => id === clusterId)?.name ?? clusterId }) : chosen
+    const detached = await client.call('engines.detached', {}, { timeoutMs: ANSWER_TIMEOUT_MS })
+    const known = [...listed.value, ...(detached.ok ? detached.value.toReversed() : [])]
+    const chosen = choose(known, cluster)
+    const result = chosen.ok ? await work({ client, isLive, warn, clusterId: chosen.value, nameOf: (clusterId) => known.find(({ id }) => id === clusterId)?.name ?? clusterId }) : chosen
     // Afterwards: damage may show only when the history is read.
     const status = await client.call('system.status', {}, { timeoutMs: ANSWER_TIMEOUT_MS })
     for (const { severity, sentence } of status.ok ? status.value.notices : []) if (severity !== 'info') warn(inWords(sentence))

@@ -10,6 +10,7 @@ import type { Handlers } from '../../../wire/handlers'
 import { inTurns } from '../time/in-turns'
 import { Attached } from './attached'
 import { attachingHandlers } from './attaching'
+import { formerId, identityOf, isSameCluster, type DetachedList } from './detached'
 import type { Engine } from './engine'
 import { HeldSecrets } from './held'
 import { MEMBERS_MAX } from './limits'
@@ -39,14 +40,9 @@ const notKept = ({ message, hint }: Failure) => fail('internal', message, hint)
 const notFound = (clusterId: string) => fail('not-found', `No attached cluster has the id ${clusterId}.`, 'It may have been detached.')
 const nameTaken = (name: string) => fail('name-taken', `A cluster is called ${name} already.`, 'Choose another name.')
 
-/**
- * Two attachments are of one cluster if the engine's own id of it is the same and they share an address. The id alone does not
- * tell: some engines have none, and others make it from names that two clusters may well have in common. Behind another host the same address is another machine's.
- */
-function sharesCluster({ target, membership }: EngineRecord, { via }: Target, engineClusterId: string | null, addresses: readonly string[]): boolean {
-  if (membership.engineClusterId !== engineClusterId || target.via !== via) return false
-  const known = new Set([...target.endpoints, ...membership.members.flatMap((member) => member.addresses)])
-  return addresses.some((address) => known.has(address))
+interface Ports extends EnginesPorts {
+  readonly clusters: EnginesPorts['clusters'] & DetachedList
+  readonly onDetached: (clusterId: string, keepsHistory?: boolean) => void
 }
 
 interface Tried extends Probed {
@@ -54,13 +50,13 @@ interface Tried extends Probed {
 }
 
 export class Engines {
-  readonly #ports: EnginesPorts
+  readonly #ports: Ports
   readonly #attached = new Map<string, Attached>()
   #attaching: Promise<void> = Promise.resolve()
   readonly #held: HeldSecrets
   readonly handlers
 
-  constructor(ports: EnginesPorts) {
+  constructor(ports: Ports) {
     this.#ports = ports
     this.#held = new HeldSecrets(ports.secrets)
     this.handlers = { ...this.#handlers, ...attachingHandlers(ports, this.#held) } satisfies Handlers<typeof enginesContract & typeof attachingContract>
@@ -101,16 +97,19 @@ export class Engines {
       const keeper = observed.forget(nodeId)
       return keeper === null ? ok(null) : fail('still-a-member', keeper === member.name ? `${keeper} still answers.` : `${keeper} still names ${member.name} as a member.`, hint)
     },
-    'engines.detach': async ({ clusterId }) => {
+    'engines.detach': async ({ clusterId, deleteHistory = false }) => {
+      const { clusters, onDetached } = this.#ports
       const attached = this.#attached.get(clusterId)
-      if (attached === undefined) return notFound(clusterId)
-      const removed = this.#ports.clusters.remove(clusterId)
+      if (attached === undefined && !(deleteHistory && clusters.detached().some(({ id }) => id === clusterId))) return notFound(clusterId)
+      const removed = attached === undefined || deleteHistory ? clusters.remove(clusterId) : clusters.detach(clusterId, identityOf(attached.record))
       if (!removed.ok) return notKept(removed.error)
-      attached.close()
+      attached?.close()
       this.#attached.delete(clusterId)
-      this.#ports.onDetached(clusterId)
+      onDetached(clusterId, !deleteHistory)
+      for (const dropped of removed.value ?? []) onDetached(dropped, false)
       return ok(null)
     },
+    'engines.detached': async () => ok(this.#ports.clusters.detached().map(({ id, name, engine }) => ({ id, name, engine }))),
     'engines.target': async ({ clusterId }) => {
       const attached = this.#attached.get(clusterId)
       return attached === undefined ? notFound(clusterId) : ok({ target: { ...attached.record.target, endpoints: attached.endpoints }, secretsHeld: attached.secretsHeld })
@@ -196,7 +195,8 @@ export class Engines {
     if (!tried.ok) return failed(tried.error)
     const { report, engine } = tried.value
     const addresses = [...target.endpoints, ...report.membersFound.map((member) => member.endpoint)]
-    const same = [...this.#attached.values()].find((each) => each.engine === engine && sharesCluster(each.record, target, report.clusterId, addresses))
+    const identity = { engineClusterId: report.clusterId, ...(target.via !== undefined && { via: target.via }), addresses }
+    const same = [...this.#attached.values()].find((each) => each.engine === engine && isSameCluster(identityOf(each.record), identity))
     if (same !== undefined) {
       const known = clusters.list().find(({ id }) => id === same.info.id)
       return fail('already-attached', `This cluster is attached already, as ${known?.name ?? same.info.name}.`, 'Open it in the list of clusters.')
@@ -204,8 +204,8 @@ export class Engines {
     // Another attachment may have taken the name while this one was being tried.
     if (clusters.nameTaken(name)) return nameTaken(name)
     const info: ClusterInfo = {
-      id: `${engine.id}-${randomBytes(6).toString('hex')}`, name, kind: engine.id, isManaged: false, engine: report.engine ?? engine.name,
-      critical: false, group: null, createdAtMs: nowMs(), paused: false,
+      id: formerId(clusters, engine.id, name, identity) ?? `${engine.id}-${randomBytes(6).toString('hex')}`,
+      name, kind: engine.id, isManaged: false, engine: report.engine ?? engine.name, critical: false, group: null, createdAtMs: nowMs(), paused: false,
     }
     const texts = secretsOf(target)
     const record: EngineRecord = {
@@ -221,7 +221,7 @@ export class Engines {
     this.#ports.onAttached(info)
     await attached.observed.discover()
     if (this.#attached.get(info.id) === attached) attached.noteVersion()
-    return ok(attached.info)
+    return ok(clusters.list().find(({ id }) => id === info.id) ?? attached.info)
   }
 
   /** Goes on with another target, if one of `proving` answers as a member of the same cluster. */

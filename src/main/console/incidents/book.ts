@@ -79,6 +79,17 @@ export class Book {
     this.judgeNeed(scene)
   }
 
+  /** Ends the open incidents, and returns them. */
+  detach(atMs: number): Case[] {
+    const open = this.open().flatMap(({ kept }) => (kept.isDraft ? [] : [kept]))
+    for (const kept of open) {
+      endVacancy(kept, atMs)
+      if (kept.wellSinceMs === null) kept.isDetached = true
+      kept.untilMs = Math.max(kept.sinceMs, kept.wellSinceMs ?? atMs)
+    }
+    return open
+  }
+
   private open(): Holder[] {
     return this.holders.filter(({ kept }) => kept.untilMs === null)
   }

@@ -38,6 +38,8 @@ export const caseSchema = v.object({
   unseenMs: number,
   /** It ended because the user stopped the cluster. */
   isCutShort: v.boolean(),
+  /** It ended because the user detached the cluster. */
+  isDetached: v.exactOptional(v.literal(true)),
   parts: v.array(v.object({ atMs: number, kind: v.picklist(INCIDENT_PART_KINDS), sentence, alertId: v.exactOptional(v.string()) })),
   counts: v.object(v.entriesFromList(INCIDENT_PART_KINDS, number)),
   needsYou: v.boolean(), isSilenced: v.boolean(), isNotified: v.boolean(),
@@ -85,6 +87,7 @@ export function cardOf(kept: Case): Incident {
     costInWords(cost),
     unseenMs > 0 ? words('incident.unseen', { forMs: unseenMs }) : null,
     kept.isCutShort && untilMs !== null ? words('incident.cut-short') : null,
+    kept.isDetached ? words('incident.detached') : null,
   ]
   return {
     id, clusterId, sinceMs, untilMs, need: kept.needsYou ? 'needs-you' : 'watch', cause: head.cause, nodeIds: [...head.nodeIds], faultIds: [...faultIds], alertIds: [...alertIds], what: what.filter((each) => each !== null),

@@ -96,6 +96,14 @@ export class Incidents {
     }
   }
 
+  detach(clusterId: string, nowMs: number): void {
+    for (const kept of this.books.get(clusterId)?.detach(nowMs) ?? []) {
+      this.ports.store?.save(kept)
+      for (const listener of this.listeners) listener(cardOf(kept))
+    }
+    this.books.delete(clusterId)
+  }
+
   forget(clusterId: string): void {
     this.books.delete(clusterId)
     this.ended = this.ended.filter((kept) => kept.clusterId !== clusterId)

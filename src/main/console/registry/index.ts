@@ -1,1 +1,1 @@
-export { createRegistry, oldRecordsSchema, registrySchema, type Registry, type RegistryContent } from './registry'
+export { createRegistry, detachedSchema, oldRecordsSchema, registrySchema, type Registry, type RegistryContent } from './registry'

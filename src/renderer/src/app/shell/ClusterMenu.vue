@@ -9,7 +9,7 @@ import type { Result } from '../../../../core/base'
 import { lineOf, useCommands, useConsole, useFailure, useToasts } from '../../composables'
 import { useSources } from '../../composables/charts/sources'
 import AddEndpointDialog from '../../composables/engines/AddEndpointDialog.vue'
-import { Button, ConfirmDialog, Dialog, DropdownMenu, Field, TextInput, type MenuEntry } from '../../ui'
+import { Button, Checkbox, ConfirmDialog, Dialog, DropdownMenu, Field, TextInput, type MenuEntry } from '../../ui'
 import PrometheusDialog from './PrometheusDialog.vue'
 
 const props = defineProps<{ cluster: ClusterInfo }>()
@@ -22,6 +22,7 @@ const tellFailure = useFailure()
 const asking = ref<'rename' | 'group' | 'address' | 'delete' | 'detach' | 'stop' | 'prometheus' | null>(null)
 const sources = useSources()
 const newName = ref('')
+const deleteHistory = ref(false)
 const busy = ref(false)
 const error = ref<string | null>(null)
 const isSandbox = computed(() => props.cluster.isManaged)
@@ -41,6 +42,7 @@ useCommands(() => entries.value.map((entry) => ({ id: `cluster.${entry.id}`, tex
 
 function choose(id: string): void {
   error.value = null
+  deleteHistory.value = false
   newName.value = id === 'group' ? (props.cluster.group ?? '') : props.cluster.name
   const clusterId = props.cluster.id
   if (id === 'mark') void tryTo(client.call('clusters.mark', { clusterId, critical: !props.cluster.critical }), t('shell.failed.mark'))
@@ -73,7 +75,7 @@ const regroup = (): void => void perform(client.call('clusters.group', { cluster
 function confirmed(): void {
   const clusterId = props.cluster.id
   if (asking.value === 'delete') void perform(client.call('sandbox.delete', { clusterId, name: props.cluster.name }), true)
-  else if (asking.value === 'detach') void perform(client.call('engines.detach', { clusterId }), true)
+  else if (asking.value === 'detach') void perform(client.call('engines.detach', { clusterId, deleteHistory: deleteHistory.value }), true)
   else void perform(client.call('sandbox.stop', { clusterId }), false)
 }
 const dangerous = computed(() => (asking.value === 'delete' || asking.value === 'detach' || asking.value === 'stop' ? asking.value : null))
@@ -105,7 +107,9 @@ const setOpen = (open: boolean): void => { if (!open) asking.value = null }
   <ConfirmDialog
     v-if="dangerous" :open="true" :title="t(`shell.${dangerous}.title`, { name: cluster.name })" :description="t(`shell.${dangerous}.text`)" :confirm="t(`shell.${dangerous}.confirm`)"
     :type-name="dangerous === 'delete' || cluster.critical ? cluster.name : undefined" :busy="busy" :error="error" @update:open="setOpen" @confirm="confirmed"
-  />
+  >
+    <Checkbox v-if="dangerous === 'detach'" v-model="deleteHistory" :label="t('shell.detach.deleteHistory')" />
+  </ConfirmDialog>
 </template>
 
 <style scoped>

@@ -77,7 +77,7 @@ export const KIND_GROUPS = {
   alarms: ['alarm-raised', 'alarm-cleared', 'alert-fired', 'alert-resolved', 'alert-acknowledged', 'alert-silenced', 'alert-unsilenced'],
   faults: ['fault-injected', 'fault-removed', 'fault-healed', 'fault-node-ended'],
   operations: [
-    'operation-cluster-created', 'operation-cluster-attached', 'operation-cluster-started', 'operation-cluster-stopped', 'operation-load-started', 'operation-load-stopped',
+    'operation-cluster-created', 'operation-cluster-attached', 'operation-cluster-detached', 'operation-cluster-started', 'operation-cluster-stopped', 'operation-load-started', 'operation-load-stopped',
     'operation-members-changed', 'operation-options-changed', 'operation-shards-changed', 'operation-member-trusted', 'operation-probe',
     'console-started', 'console-stopped', 'console-gap',
   ],

@@ -16,7 +16,10 @@ export default {
     title: 'Delete {name}', confirm: 'Delete cluster and data',
     text: 'All its processes are stopped; their data folders and the history of this cluster are removed. This cannot be undone.',
   },
-  detach: { title: 'Detach {name}', confirm: 'Detach', text: 'Quorate stops asking its members and forgets how to reach them. The cluster itself is not touched.' },
+  detach: {
+    title: 'Detach {name}', confirm: 'Detach', deleteHistory: 'Delete its history, incidents and alert rules too',
+    text: 'Quorate stops polling its members and forgets their credentials. The cluster itself is not touched. Unless you delete them, its history, incidents and alert rules are there when you attach it again.',
+  },
   stop: { title: 'Stop {name}', confirm: 'Stop the cluster', text: 'All its processes are stopped. Their data stays, and the cluster can be started again.' },
   failed: { mark: 'The mark was not changed', start: 'The cluster was not started', dismiss: 'The notice was not dismissed', settings: 'The setting was not saved' },
   drawer: { label: 'Details', close: 'Close details' },

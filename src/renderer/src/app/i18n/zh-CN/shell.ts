@@ -16,7 +16,10 @@ export default {
   },
   rename: { title: '重命名 {name}', label: '名称', save: '重命名', tooLong: '名称应为 1 到 60 个字符。' },
   delete: { title: '删除 {name}', confirm: '删除集群及其数据', text: '其全部进程将被停止，数据目录和此集群的历史记录将被删除。此操作无法撤销。' },
-  detach: { title: '断开 {name}', confirm: '断开接入', text: 'Quorate 将不再询问其成员，并忘记访问方式。集群本身不受影响。' },
+  detach: {
+    title: '断开 {name}', confirm: '断开接入', deleteHistory: '同时删除其历史记录、事故和告警规则',
+    text: 'Quorate 将不再轮询其成员，并清除其凭据。集群本身不受影响。除非选择删除，否则其历史记录、事故和告警规则会保留，再次接入后仍可查看。',
+  },
   stop: { title: '停止 {name}', confirm: '停止集群', text: '其全部进程将被停止。数据会保留，之后可以再次启动。' },
   failed: { mark: '标记未能更改', start: '集群未能启动', dismiss: '提示未能关闭', settings: '设置未能保存' },
   drawer: { label: '详情', close: '关闭详情' },

@@ -1,0 +1,21 @@
+/** `quorate cluster detach NAME`. */
+import { EXIT } from './exit-codes'
+import { failed, printable, printed, type Outcome } from './outcome'
+import { withConsole } from './sandbox'
+
+const KEPT = 'Its history, incidents and alert rules are kept, and attaching it again finds them. To delete them, repeat this with --delete-history.'
+const DELETED = 'Its history, incidents and alert rules are deleted.'
+
+export const detach = (dataDirectory: string, name: string, deleteHistory: boolean): Promise<Outcome> => withConsole(dataDirectory, async (client) => {
+  const [listed, detached] = await Promise.all([client.call('clusters.list', {}), client.call('engines.detached', {})])
+  if (!listed.ok) return failed(listed.error)
+  const attached = listed.value.filter(({ isManaged }) => !isManaged)
+  const known = [...attached, ...(deleteHistory && detached.ok ? detached.value.toReversed() : [])]
+  const found = known.find((each) => each.id === name) ?? known.find((each) => each.name === name)
+  const hint = attached.length === 0 ? 'No cluster is attached by its address.' : `These are attached: ${attached.map((each) => each.name).join(', ')}.`
+  if (found === undefined) return failed({ code: 'not-found', message: `No attached cluster is called ${name}.`, hint })
+  const done = await client.call('engines.detach', { clusterId: found.id, deleteHistory })
+  if (!done.ok) return failed(done.error)
+  const text = `${found.name} is detached. Its members were not touched.\n${deleteHistory ? DELETED : KEPT}`
+  return printed(printable(text), EXIT.ok, { cluster: { id: found.id, name: found.name, engine: found.engine }, history: deleteHistory ? 'deleted' : 'kept' })
+}, { onlyLooks: true })
