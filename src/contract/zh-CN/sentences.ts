@@ -1,9 +1,10 @@
 import type { SentenceKey } from '../../core/observe'
+import claims from './claim-sentences'
 import shards from './shard-sentences'
 
 export default {
   'writes.go-on': '写入正常。',
-  'writes.unless-hung': '写入正常，除非 {names} 已卡住：那样每次提交都要等到其被移出视图。',
+  'writes.unless-hung': '写入可能被阻塞：若 {names} 已卡住，每次提交都要等到其被移出视图。',
   'writes.stopped': '写入已停止。',
   'writes.stopped-for': '写入已停止 {forMs}。',
   'writes.unread': '读取和强一致写入已停止。',
@@ -135,6 +136,7 @@ export default {
   'group.nouns.consumer': '消费者',
   'group.noun.meta': '元数据组',
   'group.noun.watchers': '监视者',
+  ...claims,
   ...shards,
   'group.says': '组 {group}：{groupKey}',
   'refill.others': '其他成员说明各自所在的视图',
@@ -190,7 +192,7 @@ export default {
   'issue.alarm.nospace': '数据库已满（告警 {alarm}），写入已停止。',
   'issue.alarm.corrupt': '各成员的数据不一致（告警 {alarm}），写入已停止。',
   'issue.partition': '{names} 与 {others} 之间的网络已断开。',
-  'issue.partitions': '网络分成了 {sides} 个部分：{names} 与 {others} 断开。',
+  'issue.partitions': '成员分成了 {sides} 个部分，彼此不能及时收到消息：{names} 与 {others} 分隔。',
   'issue.link-cut': '{from} 与 {to} 互相收不到消息。',
   'issue.link-failed': '{to} 收不到来自 {from} 的任何消息。',
   'issue.high-latency.node': '{name} 的应答需要 {rttMs}；限值为 {limitMs}。',
@@ -244,8 +246,8 @@ export default {
   'cause.damaged': '磁盘丢失或改动了已写入的内容，或其数据目录中的文件被修改、删除或替换。',
   'cause.data-lost': '磁盘丢失了已写入的内容，或正确的数据目录被旧的或被截短的目录替换。',
   'cause.not-told': '没有任何信息说明原因。',
-  'cause.network-cut-both': '它们之间的网络在两个方向上都丢弃数据包。',
-  'cause.network-cut': '两者之间的网络丢弃了这个方向的数据包。',
+  'cause.network-cut-both': '可能是它们之间的网络在丢包，也可能是机器过于繁忙而无法应答。',
+  'cause.network-cut': '可能是两者之间的网络在这个方向上丢包，也可能是机器过于繁忙。',
   'cause.overload-or-distance': '主机过载、磁盘缓慢，或路径过长、拥塞。',
   'cause.several-down': '有成员停机，或从这里无法访问。',
   'cause.majority-down': '多数投票成员停机或无法访问。',
@@ -285,7 +287,7 @@ export default {
   'advice.renew-certificate': '逐个成员续期证书。',
   'advice.steady-leader': '检查刷盘时间和往返时间。若它们接近选举超时，请调高超时。',
   'advice.check-clock': '请确认该主机和本机的时间服务正在运行。',
-  'advice.check-network': '检查两台主机之间的网络：路由、防火墙、丢包。',
+  'advice.check-network': '检查主机的负载，以及它们之间的网络：路由、防火墙、丢包。',
   'advice.check-load': '检查该主机的处理器、磁盘和网络负载。',
   'advice.restore-members': '在更改其他任何东西之前，先恢复缺失的成员。',
   'advice.restore-majority': '恢复成员，直到多数应答。只有当它们永远不会回来时，才在没有它们的情况下继续：由 Quorate 运行的集群可在实验室中做到。',

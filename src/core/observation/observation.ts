@@ -213,6 +213,10 @@ export interface GroupObservation {
   readonly rule?: QuorumRule
   /** How many votes a decision takes, if that is more than the rule says. */
   readonly needed?: number
+  /** A quorum needs more than half of the weight in more than half of these groups. Each has the weights of its members by their ids. */
+  readonly votingGroups?: readonly Readonly<Record<string, number>>[]
+  /** Reported by the primary: a failover survives at most this many failures, its own included, although no single member is ineligible. */
+  readonly canLoseMax?: number
   readonly role: Measured<Role>
   readonly fence: Measured<Fence>
   /** Whom this member takes for the leader; null where it says that there is none. */
@@ -239,7 +243,7 @@ export interface GroupObservation {
   readonly writesRefused?: EngineRuleCode
   /** Like `writesRefused`, if the member shows a sign of refusing writes and does not reveal whether it does. */
   readonly writesInDoubt?: EngineRuleCode
-  /** Members that the engine would not promote, or that would lose data by it. Any member may report them, also of itself. */
+  /** Members that the engine would not promote, or that would lose data by it. Any member or watcher may report them, also of itself. */
   readonly ineligible?: readonly Ineligibility[]
   /** By the rule 'primary': the members that it replicates from now, if it is a primary itself or has several sources. */
   readonly sources?: readonly string[]
@@ -262,7 +266,7 @@ export interface GroupObservation {
    * By the rule 'last-view': how many members the view of `fence` has, and how many of them only vote and cannot be asked. Left out, with an unknown
    * fence, by a member that is in no view. A member's own backlog stands in `peers`, under its own id.
    */
-  readonly view?: { readonly size: number; readonly arbiters: number }
+  readonly view?: { readonly size: number; readonly arbiters: number; readonly weight?: { readonly own: number; readonly total: number } }
   /** With a route, the voters of `members` are the configuration, in its order. A member that is left out or joins has the role `learner`. */
   readonly route?: Route
   /** This group holds no data: it decides who belongs to the other group of the cluster. */
@@ -337,7 +341,7 @@ export interface NodeObservation {
   readonly lacksSecret?: true
   /** With 'tunnel-down': the first host on the route that cannot be reached, such as a jump host. */
   readonly unreachedHost?: string
-  /** No member has ever answered at this endpoint, so nothing is known of the cluster behind it. */
+  /** No member has ever identified itself, so nothing is known of the cluster behind this endpoint. */
   readonly isUnidentified?: true
   /** The host:port at which applications connect to this member. */
   readonly clientAddress?: string
@@ -397,6 +401,10 @@ export interface ClusterMoment {
   readonly observations: readonly NodeObservation[]
   /** In the moment of one group of several: members of the cluster that the group may name, though they do not belong to it. Left out if the cluster is stopped. */
   readonly outsiders?: readonly ExpectedMember[]
+  /** In the moment of one group of several: the `peerStatus` of all members of the cluster, merged. */
+  readonly peerStatus?: NodeObservation['peerStatus']
+  /** In the moment of one group of several: the members that the watchers would not promote. */
+  readonly ineligible?: readonly Ineligibility[]
 }
 
 /** The observation of a member that did not answer. */

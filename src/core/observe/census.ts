@@ -3,10 +3,11 @@ import type { ClusterMoment } from '../observation'
 import { deriveGroup, issuesIn, needIn, type Derived } from './derive-group'
 import { earlierOfRow, NOTHING_EARLIER, type Earlier } from './earlier'
 import { blankRow, EMPTY_TABLE, isInFlux, partOf, tableAt, type Census, type GroupRow, type GroupTable, type Judged, type Verdict } from './group-table'
-import { leaderOf, takesWrites, tellsOfSeveral } from './groups'
+import { barredByWatchers, leaderOf, takesWrites, tellsOfSeveral } from './groups'
 import { isQuiet } from './partition'
 import { isEmptyShard, placementAt, shardTableAt } from './shards/rows'
 import type { ClusterState, GroupCondition, Need, Thresholds } from './types'
+import { refusingRule } from './writes'
 
 /** From the state that needs an operator first to the one that needs none. */
 export const WORST_FIRST: readonly ClusterState[] = ['no-quorum', 'at-risk', 'unknown', 'behind', 'starting', 'stopped', 'quorate']
@@ -20,17 +21,18 @@ export const deriveRow = (row: GroupRow, moment: ClusterMoment, asOfMs: number, 
 function verdictOn(row: GroupRow, moment: ClusterMoment, thresholds: Thresholds): Verdict {
   // A list shows a lag at once, however short a time it has lasted.
   const derived = deriveGroup(row.kind, partOf(moment, row), moment.atMs, thresholds, { ...NOTHING_EARLIER, ...row.known, everLed: row.everLed, strainedSinceMs: -Infinity })
-  const [{ state, margin }, issues] = [derived.group, issuesIn(derived)]
+  const [{ state, writes, margin }, issues] = [derived.group, issuesIn(derived)]
   const need = needIn(derived, issues)
   const spare = MARGIN_RANKED_MAX + Math.max(-MARGIN_RANKED_MAX, Math.min(MARGIN_RANKED_MAX, margin.canLose ?? 0))
-  const rank = [NEEDS.indexOf(need), WORST_FIRST.indexOf(state), spare, Number(!takesWrites(row.kind))].reduce((sum, digit) => 100 * sum + digit)
-  return { state, need, margin, rank, leaderId: leaderOf(derived.group), issues: issues.map(({ key }) => key) }
+  const rank = [NEEDS.indexOf(need), Number(writes !== 'refused'), WORST_FIRST.indexOf(state), spare, Number(!takesWrites(row.kind))].reduce((sum, digit) => 100 * sum + digit)
+  return { state, writes, refusal: refusingRule(derived.survey), need, margin, rank, leaderId: leaderOf(derived.group), issues: issues.map(({ key }) => key) }
 }
 
-function contextOf({ atMs, expected, observations }: ClusterMoment, { staleAfterMs, lowAvailabilityShare, rulesOff }: Thresholds): string {
-  const heard = observations.map(({ nodeId, reachability, atMs: heardAtMs, links }) =>
-    [nodeId, reachability, atMs - heardAtMs > staleAfterMs, links.flatMap((link) => (isQuiet(link, staleAfterMs) ? [link.peerId, link.connected, isQuiet(link, 2 * staleAfterMs)] : []))])
-  return JSON.stringify([lowAvailabilityShare, rulesOff, expected, heard])
+function contextOf(moment: ClusterMoment, { staleAfterMs, lowAvailabilityShare, rulesOff }: Thresholds): string {
+  const { atMs, expected, observations } = moment
+  const heard = observations.map(({ nodeId, reachability, atMs: heardAtMs, links, peerStatus, canary, dependency }) =>
+    [nodeId, reachability, peerStatus, canary?.outcome, dependency, atMs - heardAtMs > staleAfterMs, links.flatMap((link) => (isQuiet(link, staleAfterMs) ? [link.peerId, link.connected, isQuiet(link, 2 * staleAfterMs)] : []))])
+  return JSON.stringify([lowAvailabilityShare, rulesOff, expected, heard, barredByWatchers(moment)])
 }
 
 /** Leaves out groups in flux, unless most are: then a member has lost them. If no member of the data answers, only the watchers tell that there is a primary. */
@@ -75,9 +77,9 @@ export function censusOf(moment: ClusterMoment, thresholds: Thresholds, { census
 }
 
 export const CONDITIONS: Readonly<Record<GroupCondition, (verdict: Verdict) => boolean>> = {
-  stopped: ({ state }) => state === 'no-quorum' || state === 'stopped',
+  stopped: ({ writes }) => writes === 'refused',
   edge: ({ margin }) => margin.canLose === 0,
-  reduced: ({ state, margin }) => state === 'at-risk' && margin.canLose !== 0,
+  reduced: ({ state, margin }) => state === 'at-risk' && (margin.canLose ?? 0) > 0,
   lagging: ({ issues }) => issues.some((key) => key.startsWith('replication-lag')),
-  unknown: ({ state }) => state === 'unknown' || state === 'starting',
+  unknown: ({ writes }) => writes === 'unknown',
 }

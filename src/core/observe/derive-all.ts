@@ -1,14 +1,17 @@
 /** A cluster of several groups: members and links are looked at once, the worst groups one by one, and all others by their shapes. */
 import { present } from '../base'
 import { unknown, type ClusterMoment } from '../observation'
+import { withNotes } from './answers'
 import { CONDITIONS, deriveRow } from './census'
-import { briefOf, findingsOf, inFull, issuesIn, needIn, type Derived } from './derive-group'
+import type { MarginLimit } from './dependency'
+import { briefOf, findingsOf, inFull, issuesIn, limitedTo, needIn, withWrites, type Derived } from './derive-group'
 import type { Earlier } from './earlier'
+import { withoutExplained } from './engine-issues'
 import { sentenceOfAll } from './group-answers'
 import { partOf, type Census, type GroupRow, type Placement, type Verdict } from './group-table'
 import { GROUP_KINDS, GROUPS_SHOWN_MAX, OF_WRITERS, takesWrites, withoutGroups } from './groups'
 import { issuesOf } from './issues'
-import { GROUPS_NAMED_MAX, inGroups } from './sentence'
+import { GROUPS_NAMED_MAX, inGroups, sentence } from './sentence'
 import { briefInShardWords, inShardWords, sentenceOfShards } from './shards/answers'
 import { shardIssuesOf } from './shards/issues'
 import { shardsOf } from './shards/view'
@@ -16,6 +19,7 @@ import { surveyOf, type Survey } from './survey'
 import { assumedLink, nodesOf, topologyOf } from './topology'
 import { GROUP_CONDITIONS, type ClusterDerivation, type GroupTotals, type HealthIssue, type MemberState, type Need, type Thresholds, type TopologyNode } from './types'
 import { vitalIssuesOf } from './vital-issues'
+import { withRefusals, writesOfAll } from './writes'
 
 export function totalsOf({ cohorts, ranked }: Census): GroupTotals {
   const count = (holds: (verdict: Verdict, first: GroupRow | undefined) => boolean): number => [...cohorts].reduce((sum, [verdict, rows]) => sum + (holds(verdict, rows[0]) ? rows.length : 0), 0)
@@ -100,6 +104,14 @@ function withShards(general: ClusterDerivation, census: Census, placement: Place
   }
 }
 
+/** A failover takes a quorum of the watchers. So beside the primary, only as many members may fail as the watchers can lose. */
+function watchersLimit({ cohorts }: Census): MarginLimit | null {
+  const spare = [...cohorts].find(([, [row]]) => row?.kind === 'watchers')?.[0].margin.canLose ?? null
+  if (spare === null) return null
+  const canLose = Math.max(0, spare + 1)
+  return { canLose, sentences: canLose === 0 ? [] : [sentence('margin.plain', { canLose })] }
+}
+
 export function deriveAll(census: Census, asOfMs: number, thresholds: Thresholds, earlier: Earlier): ClusterDerivation {
   const { moment, ranked } = census
   const derived = new Map<GroupRow, Derived>()
@@ -107,20 +119,25 @@ export function deriveAll(census: Census, asOfMs: number, thresholds: Thresholds
   const groups = ranked.slice(0, GROUPS_SHOWN_MAX).map(({ row, verdict }) => briefOf(row.groupId, derivedOf(row), verdict.need))
   const writing = ranked.filter(({ row }) => takesWrites(row.kind))
   const { row, verdict } = present(writing[0] ?? ranked[0], 'a census has a group')
-  const [worst, totals, survey] = [derivedOf(row), totalsOf(census), surveyOf(membersOf(census), asOfMs, thresholds)]
+  const [worst, totals, survey] = [limitedTo(derivedOf(row), watchersLimit(census)), totalsOf(census), surveyOf(membersOf(census), asOfMs, thresholds)]
   const topology = topologyOfAll(census, survey, totals, derivedOf)
-  const issues = [
+  const found = withoutExplained([
     ...foldedIssues(census, derivedOf, writing.length), ...issuesOf({ ...worst.group, survey, links: topology.links }, 'members'), ...vitalIssuesOf(survey, earlier.vitals),
-  ]
+  ], thresholds)
+  const verdicts = [...census.cohorts].flatMap(([each, [first]]) => (writing.length === 0 || (first !== undefined && takesWrites(first.kind)) ? [each] : []))
+  const issues = withRefusals(found, verdicts.map(({ refusal }) => refusal))
   const state = stateOfAll(census, survey)
-  const whole = { ...worst, earlier: { ...worst.earlier, strainedSinceMs: earlier.strainedSinceMs } }
-  const needWith = (found: readonly HealthIssue[]): Need => {
-    const need = needIn(whole, found)
+  const whole = withWrites({ ...worst, earlier: { ...worst.earlier, strainedSinceMs: earlier.strainedSinceMs } }, found, writesOfAll(verdicts.map(({ writes }) => writes)))
+  const needWith = (all: readonly HealthIssue[]): Need => {
+    const need = needIn(whole, all)
     return need === 'well' && state === 'at-risk' ? 'watch' : need
   }
+  // The group that needs an operator most may not be the one with the smallest margin.
+  const canLose = whole.group.margin.canLose && Math.min(whole.group.margin.canLose, ...verdicts.map(({ margin }) => margin.canLose ?? Infinity))
+  const findings = findingsOf(whole, issues)
   const general = {
-    clusterId: moment.clusterId, atMs: asOfMs, ...inFull(worst), groupId: row.groupId, state, need: needWith(issues),
-    sentence: sentenceOfAll(census, findingsOf(whole, issues), briefOf(row.groupId, worst, verdict.need), survey), topology, issues, groups, totals,
+    clusterId: moment.clusterId, atMs: asOfMs, ...inFull(whole), margin: { ...whole.group.margin, canLose }, groupId: row.groupId, state, need: needWith(issues),
+    sentence: withNotes(sentenceOfAll(census, findings, briefOf(row.groupId, worst, verdict.need), survey), findings, survey), topology, issues, groups, totals,
   }
   return census.placement === null ? general : withShards(general, census, census.placement, survey, needWith)
 }

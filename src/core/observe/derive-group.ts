@@ -3,6 +3,7 @@ import type { Claim, ClusterMoment, Fence, GroupKind } from '../observation'
 import { isUnknown, unknown } from '../observation'
 import { ailmentOf, needOf, sentenceOf, type Findings } from './answers'
 import { configurationOf } from './configuration'
+import { dependencyLimit, type MarginLimit } from './dependency'
 import { disagreementsOf } from './disagreements'
 import type { Earlier } from './earlier'
 import { takesWrites } from './groups'
@@ -15,6 +16,7 @@ import { CONSOLE, servingInWords } from './sentence'
 import { storeOf } from './store'
 import { compareFences, holdersIn, isLed, surveyOf, type Reign, type Survey, type Voice } from './survey'
 import type { ClusterState, GroupBrief, GroupDerivation, HealthIssue, LogPositions, Need, Sentence, Thresholds, TopologyLink } from './types'
+import { isReadOnly, writesOf } from './writes'
 
 /** Whose word a reign is: that of its leader if it can be heard, else of a member that agrees. */
 function speakerOf({ byId, nowMs }: Survey, { leaderId, agreeing }: Reign): Pick<Claim<unknown>, 'by' | 'atMs'> {
@@ -60,21 +62,39 @@ export interface Derived {
   readonly survey: Survey
   readonly earlier: Earlier
   readonly group: Omit<GroupDerivation, 'groupId' | 'sentence' | 'matrix' | 'positions'>
+  /** What lowers the margin from outside the group; null if nothing does. */
+  readonly limit: MarginLimit | null
+}
+
+/** Lowers the margin to the limit, or makes it unknown with it. */
+export function limitedTo(derived: Derived, limit: MarginLimit | null): Derived {
+  const { group } = derived
+  const own = group.margin.canLose
+  if (limit === null || own === null || own <= (limit.canLose ?? 0)) return derived
+  return { ...derived, limit, group: { ...group, margin: { ...group.margin, canLose: limit.canLose } } }
 }
 
 export function deriveGroup(kind: GroupKind, moment: ClusterMoment, asOfMs: number, thresholds: Thresholds, earlier: Earlier): Derived {
   const survey = surveyOf(moment, asOfMs, thresholds, knownData(moment, earlier).lost)
   const state = stateOf(survey, earlier)
-  return { kind, survey, earlier, group: {
-    state, writes: state === 'quorate' || state === 'at-risk' ? 'accepted' : state === 'no-quorum' ? 'refused' : 'unknown', leader: leaderClaim(survey, state), fence: fenceClaim(survey), margin: marginOf(survey, state), disagreements: disagreementsOf(survey), lag: lagOf(survey, earlier),
+  const margin = marginOf(survey, state)
+  return limitedTo({ kind, survey, earlier, limit: null, group: {
+    state, writes: writesOf(survey, state, margin), ...(isReadOnly(survey) && { isReadOnly: true }), leader: leaderClaim(survey, state), fence: fenceClaim(survey), margin, disagreements: disagreementsOf(survey), lag: lagOf(survey, earlier),
     ...(survey.lineup !== null && { configuration: configurationOf(survey, survey.lineup) }), ...(typeof survey.rule === 'object' && { store: storeOf(survey, survey.rule) }),
     ...(survey.lineup === null && (survey.rule === 'primary' || survey.rule === 'last-view') && { rule: survey.rule }),
-  } }
+  } }, takesWrites(kind) ? dependencyLimit(survey) : null)
 }
 
 export const inFull = ({ survey, group }: Derived): Omit<GroupDerivation, 'groupId' | 'sentence'> => ({ ...group, matrix: matrixOf(survey), positions: positionsOf(survey) })
 
-export const findingsOf = ({ survey, earlier, group: { state, margin } }: Derived, issues: Findings['issues']): Findings => ({ survey, state, margin, earlier, issues })
+export const findingsOf = ({ survey, earlier, limit, group: { state, writes, margin } }: Derived, issues: Findings['issues']): Findings => ({ survey, state, writes, margin, limit, earlier, issues })
+
+/** The group with `writes` of the whole cluster, which a rule or an alarm among its issues may stop. */
+export function withWrites(derived: Derived, issues: readonly HealthIssue[], ofGroups = derived.group.writes): Derived {
+  const isLimited = ofGroups === 'accepted' && issues.some(({ stopsSomeWrites }) => stopsSomeWrites)
+  const writes = issues.some(({ stopsWrites }) => stopsWrites) ? 'refused' : isLimited ? 'partial' : ofGroups
+  return { ...derived, group: { ...derived.group, writes } }
+}
 
 /** Issues whose words speak of writes. */
 export const ABOUT_WRITES: readonly string[] = ['quorum-lost', 'no-leader', 'quorum-at-risk']

@@ -41,7 +41,7 @@ describe('the state in words', () => {
     ['a console that is late, before the first election', momentOf([answered('n1', { leader: null, term: 0, last: 0, committed: 0, applied: 0, atMs: NOW - 6_000 })], undefined, NOW - 6_000),
       'This console is behind. What it shows is 6 s old.'],
     ['nothing heard ever', momentOf([]), 'Unknown. Nothing has been heard yet.'],
-    ['behind a broken tunnel', momentOf([answered('n1'), silent('n2', 'tunnel-down'), silent('n3', 'tunnel-down')]), 'Unknown. 1 of 3 voters answers, too few to tell.'],
+    ['behind a broken tunnel', momentOf([answered('n1'), silent('n2', 'tunnel-down'), silent('n3', 'tunnel-down')]), 'Unknown. 1 of 3 voters answers, too few to tell. The tunnel to n2, n3 is down.'],
     ['every question timed out, so the console itself may be cut off', momentOf(['n1', 'n2', 'n3'].map((id) => silent(id))), 'Unknown. Nothing heard for 30 s; last seen quorate.', [quorate(NOW - 30_000)]],
     ['every connection was refused', momentOf(['n1', 'n2', 'n3'].map((id) => silent(id, 'refused'))), 'Writes have stopped. 0 of 3 voters answer. n1, n2, n3 refuse connections.'],
     ['before the first election', momentOf(['n1', 'n2'].map((id) => answered(id, { leader: null, term: 0, last: 0, committed: 0, applied: 0 }))),

@@ -1,9 +1,11 @@
 /** The one entry from observations to everything that is shown. */
 import type { ClusterMoment } from '../observation'
+import { withNotes } from './answers'
 import { censusOf, deriveRow } from './census'
 import { deriveAll } from './derive-all'
-import { briefOf, deriveGroup, inFull, issuesIn, needIn, sentenceIn, type Derived } from './derive-group'
+import { briefOf, deriveGroup, findingsOf, inFull, issuesIn, needIn, sentenceIn, withWrites, type Derived } from './derive-group'
 import { earlierOf, type Earlier } from './earlier'
+import { withoutExplained } from './engine-issues'
 import { onlyGroupId } from './groups'
 import { recall } from './remember'
 import { behindSentence } from './sentence'
@@ -12,6 +14,7 @@ import { DEFAULT_THRESHOLDS } from './thresholds'
 import { topologyOf } from './topology'
 import type { ClusterDerivation, Thresholds } from './types'
 import { vitalIssuesOf } from './vital-issues'
+import { besideOtherWriters, refusingRule, withRefusals } from './writes'
 
 /** Of a console that is late nothing follows about the members: what was last known stays, marked as old. */
 export function asOf(known: ClusterDerivation, nowMs: number, { staleAfterMs }: Pick<Thresholds, 'staleAfterMs'>): ClusterDerivation {
@@ -19,17 +22,19 @@ export function asOf(known: ClusterDerivation, nowMs: number, { staleAfterMs }: 
   const behindMs = nowMs - known.atMs
   if (state === 'behind' || behindMs <= staleAfterMs || topology.nodes.every(({ heardAtMs }) => heardAtMs === null)) return known
   return {
-    ...known, state: 'behind', sentence: behindSentence(state, behindMs),
+    ...known, state: 'behind', writes: 'unknown', sentence: behindSentence(state, behindMs),
     topology: { ...topology, nodes: topology.nodes.map((node) => ({ ...node, stale: true })) },
     matrix: { ...matrix, rows: matrix.rows.map((row) => ({ ...row, stale: true })) },
   }
 }
 
-function asCluster(derived: Derived): ClusterDerivation {
-  const { survey, earlier } = derived
+function asCluster(group: Derived): ClusterDerivation {
+  const { survey, earlier } = group
   const topology = topologyOf(survey)
-  const issues = [...issuesIn(derived, topology.links), ...vitalIssuesOf(survey, earlier.vitals)]
-  return { clusterId: survey.moment.clusterId, atMs: survey.nowMs, ...inFull(derived), need: needIn(derived, issues), sentence: sentenceIn(derived, issues), topology, issues, groups: [] }
+  const found = besideOtherWriters(withoutExplained([...issuesIn(group, topology.links), ...vitalIssuesOf(survey, earlier.vitals)], survey.thresholds), survey)
+  const [derived, issues] = [withWrites(group, found), withRefusals(found, [refusingRule(survey)])]
+  const sentence = withNotes(sentenceIn(derived, issues), findingsOf(derived, issues), survey)
+  return { clusterId: survey.moment.clusterId, atMs: survey.nowMs, ...inFull(derived), need: needIn(derived, issues), sentence, topology, issues, groups: [] }
 }
 
 /**

@@ -37,7 +37,9 @@ export function disagreementsOf(survey: Survey): Disagreement[] {
   for (const { id, group } of survey.lineup?.members ?? survey.voices.filter((voice) => !isJoining(voice))) {
     if (group === null) continue
     const word = leaderText(survey, group)
-    if (!isUnknown(word)) tell(leader, word, id)
+    // Co-primaries and their standbys name different sources, and agree all the same.
+    const isInStep = survey.rule === 'primary' && survey.voices.some((voice) => voice.group?.sources !== undefined) && survey.reign?.agreeing.has(id) === true
+    if (!isUnknown(word)) tell(leader, isInStep ? nameOf(survey, survey.reign?.leaderId ?? id) : word, id)
     const list = membersText(survey, group)
     if (!isUnknown(list)) tell(members, list, id)
     if (isUnknown(group.fence) || !isOrdered(group.fence) || group.followsUnnamed === true) continue

@@ -26,12 +26,13 @@ function amount(name: 'value' | 'limit', value: number, unit: LimitUnit | undefi
   return { [name]: unit === 'bytes' ? bytesInWords(value) : unit === 'share' ? `${Math.round(value * 100)} %` : Math.round(value * 10) / 10 }
 }
 
-export function engineIssues({ survey }: { readonly survey: Survey }): HealthIssue[] {
+function readingsAsIssues(survey: Survey, areLayouts: boolean): HealthIssue[] {
   const found = new Map<string, HealthIssue>()
   const answeringCount = survey.voices.filter((voice) => voice.answering).length
   for (const { id, name, answering, observation } of survey.voices) {
-    for (const [reading, { severity, limit, isEffect, stopsWrites }] of answering && observation !== null ? brokenRules(observation, survey.thresholds) : []) {
+    for (const [reading, { severity, limit, isEffect, stopsWrites, stopsSomeWrites, isLayout = false }] of answering && observation !== null ? brokenRules(observation, survey.thresholds) : []) {
       const { rule: code, value, about = id, subject = '', detail = '' } = reading
+      if (isLayout !== areLayouts) continue
       // What others say of a member that is away follows from that, and its own issue says more.
       if (about !== null && survey.byId.get(about)?.answering === false) continue
       const key = [code, about ?? '', subject].join(':')
@@ -43,9 +44,22 @@ export function engineIssues({ survey }: { readonly survey: Survey }): HealthIss
       found.set(key, {
         key, code, severity, clusterId: survey.moment.clusterId, ...(about !== null && { nodeId: about }), by,
         sentence: sentence(`issue.${code}`, words), cause: `cause.${code}`, advice: `advice.${code}`,
-        ...(limit && value !== undefined && { measure: { value, limit: limit.value, unit: limit.unit } }), ...(isEffect && { isEffect }), ...(stopsWrites && { stopsWrites }),
+        ...(limit && value !== undefined && { measure: { value, limit: limit.value, unit: limit.unit } }), ...(isEffect && { isEffect }), ...(stopsWrites && { stopsWrites }), ...(stopsSomeWrites && { stopsSomeWrites }),
       })
     }
   }
   return [...found.values()]
+}
+
+export const engineIssues = ({ survey }: { readonly survey: Survey }): HealthIssue[] => readingsAsIssues(survey, false)
+
+/** How many layouts a summary names. */
+const LAYOUTS_MAX = 4
+
+export const engineLayouts = (survey: Survey): Sentence[] => readingsAsIssues(survey, true).slice(0, LAYOUTS_MAX).map((each) => each.sentence)
+
+/** Drops the shared issues for which the engine has words of its own. Its warning about a member says more than that the member cannot take over. */
+export function withoutExplained(issues: readonly HealthIssue[], { engineRules = {} }: Thresholds): readonly HealthIssue[] {
+  const isWarnedOf = (nodeId: string | undefined): boolean => issues.some((each) => isEngineRule(each.code) && each.severity !== 'info' && each.nodeId === nodeId)
+  return issues.filter(({ code, nodeId }) => (code === 'cannot-take-over' ? !isWarnedOf(nodeId) : !Object.values(engineRules).some(({ replaces }) => replaces === code)))
 }

@@ -1,18 +1,19 @@
 /** The one sentence for all groups of a cluster, which calls them by their own noun. */
 import type { GroupKind } from '../observation'
-import { inOrder, sentenceOf, silenceInWords, splitBrain, worstIssue, type Findings } from './answers'
+import { inOrder, sentenceOf, silenceInWords, splitBrain, whyRefused, worstIssue, type Findings } from './answers'
 import { CONDITIONS } from './census'
 import { ABOUT_WRITES } from './derive-group'
 import type { Census, Verdict } from './group-table'
 import { GROUP_KINDS, takesWrites } from './groups'
+import { ineligibleInWords } from './promotion'
 import { GROUPS_NAMED_MAX, groupsListed, inGroups, sentence, servingInWords } from './sentence'
 import type { Survey } from './survey'
 import type { GroupBrief, Sentence } from './types'
 
 /** Issues that the counts of groups, or the words about silent members, tell already. */
-const TOLD = [...ABOUT_WRITES, 'node-failed', 'low-availability']
+const TOLD = [...ABOUT_WRITES, 'not-observed', 'node-failed', 'low-availability']
 
-const goesOn = ({ state }: Verdict): boolean => state === 'quorate' || state === 'at-risk'
+const goesOn = ({ writes }: Verdict): boolean => writes === 'accepted'
 
 function tallyOf({ cohorts }: Census, kind: GroupKind) {
   const own = [...cohorts].filter(([, rows]) => rows[0]?.kind === kind)
@@ -34,13 +35,15 @@ function conditionsInWords({ among, going, noun }: Tally): Sentence[] {
     if (count === 1 && noun.total === 1) return [sentence(`groups.one.${key}`, { kindKey, group: groups, canLose })]
     return count === 0 ? [] : [sentence(`groups.${key}`, { ...noun, count, ...(key === 'stopped' ? { groups } : { canLose }) })]
   }
+  const isAtEdge = (verdict: Verdict): boolean => goesOn(verdict) && CONDITIONS.edge(verdict)
+  const edge = among((verdict) => isAtEdge(verdict) && verdict.state === 'at-risk').count > 0 ? 'edge' : 'small'
   const worse = [
-    ...told('stopped', CONDITIONS.stopped), ...told('edge', (verdict) => verdict.state === 'at-risk' && CONDITIONS.edge(verdict)),
-    ...told('reduced', CONDITIONS.reduced), ...told('unknown', CONDITIONS.unknown),
+    ...told('stopped', CONDITIONS.stopped), ...told(edge, isAtEdge), ...told('reduced', (verdict) => goesOn(verdict) && CONDITIONS.reduced(verdict)),
+    ...told('unknown', CONDITIONS.unknown), ...told('unobserved', (verdict) => goesOn(verdict) && verdict.margin.canLose === null),
   ]
   if (worse.length > 0) return worse
   const { canLose } = among(goesOn)
-  return canLose === 0 ? told('small', CONDITIONS.edge) : [going === 1 ? sentence('groups.only', { kindKey, group: among(goesOn).groups, canLose }) : sentence('groups.whole', { ...noun, canLose })]
+  return [going === 1 ? sentence('groups.only', { kindKey, group: among(goesOn).groups, canLose }) : sentence('groups.whole', { ...noun, canLose })]
 }
 
 /** Watchers always say what they can lose. The meta group speaks if it lacks a member, or is all there is. */
@@ -49,15 +52,17 @@ function servingIn({ cohorts }: Census, hasWriters: boolean): Sentence[] {
 }
 
 function headline(tallies: readonly Tally[], worst: Findings): Sentence {
+  if (worst.writes === 'accepted') return sentence('writes.go-on')
   const short = tallies.find(({ going, noun }) => going < noun.total)
-  if (short === undefined) return sentence('writes.go-on')
-  if (tallies.some(({ going }) => going > 0)) return sentence('groups.writes-for', { ...short.noun, going: short.going })
+  if (short !== undefined && tallies.some(({ going }) => going > 0)) return sentence('groups.writes-for', { ...short.noun, going: short.going })
+  if (worst.writes === 'partial') return sentence('writes.partial')
+  if (worst.writes === 'unknown' && worst.state !== 'unknown' && worst.state !== 'starting') return sentence('writes.unknown')
   const { key, parameters } = sentenceOf(worst)
   return sentence(key, parameters)
 }
 
 /** `worst` is the worst group that takes writes, with the issues of the whole cluster. `members` is the survey of all members. */
-export function sentenceOfAll(census: Census, worst: Findings, brief: Pick<GroupBrief, 'groupId' | 'kind' | 'ailment'>, members: Survey): Sentence {
+export function sentenceOfAll(census: Census, worst: Findings, brief: Pick<GroupBrief, 'groupId' | 'kind' | 'writes' | 'ailment'>, members: Survey): Sentence {
   const tallies = GROUP_KINDS.filter(takesWrites).map((kind) => tallyOf(census, kind)).filter(({ noun }) => noun.total > 0)
   const writers = tallies.reduce((sum, { noun }) => sum + noun.total, 0)
   const findings = { ...worst, issues: worst.issues.filter(({ code }) => !TOLD.includes(code)) }
@@ -69,10 +74,12 @@ export function sentenceOfAll(census: Census, worst: Findings, brief: Pick<Group
   const split = splitBrain(findings)
   if (split !== null) return inOrder(split, ...silence(silent))
   const refusal = findings.issues.find(({ stopsWrites }) => stopsWrites)
-  if (refusal !== undefined) return inOrder(sentence('writes.stopped'), refusal.sentence, ...silence(silent))
-  const issue = worstIssue(findings)
-  const isAiling = silent.length === 0 && brief.ailment !== null && worst.state !== 'quorate' && takesWrites(brief.kind)
+  if (refusal !== undefined && worst.writes === 'refused') return inOrder(sentence('writes.stopped'), ...whyRefused(findings), ...silence(silent))
+  const issue = refusal ?? findings.issues.find(({ stopsSomeWrites }) => stopsSomeWrites) ?? worstIssue(findings)
+  const isAiling = silent.length === 0 && refusal === undefined && brief.ailment !== null && (worst.state !== 'quorate' || brief.writes === 'refused') && takesWrites(brief.kind)
   const trouble = isAiling ? [inGroups(brief.kind, [brief.groupId], 1, brief.ailment)] : silence(silent)
-  const news = issue !== undefined && (trouble.length === 0 || (issue.severity === 'critical' && !(isAiling && issue.groups?.worst[0] === brief.groupId))) ? [issue.sentence] : []
-  return inOrder(headline(tallies, findings), ...tallies.flatMap(conditionsInWords), ...serving, ...trouble, ...news)
+  const news = issue !== undefined && (trouble.length === 0 || issue.stopsSomeWrites === true || (issue.severity === 'critical' && !(isAiling && issue.groups?.worst[0] === brief.groupId))) ? [issue.sentence] : []
+  // A fault that bars a promotion is the group's ailment, and is told with it.
+  const barred = isAiling || worst.margin.canLose !== 0 ? [] : ineligibleInWords(worst.survey).map((each) => inGroups(brief.kind, [brief.groupId], 1, each))
+  return inOrder(headline(tallies, findings), ...tallies.flatMap(conditionsInWords), ...serving, ...trouble, ...barred, ...news)
 }

@@ -4,12 +4,13 @@
  */
 import { toJson } from '../base'
 import { isUnknown, knownOr, type ClusterMoment, type ExpectedMember, type GroupKind, type GroupObservation, type NodeObservation, type PlacementObservation } from '../observation'
-import { dataGroups } from './groups'
+import { barredByWatchers, dataGroups } from './groups'
 import { distanceBehind } from './lag-readings'
 import { knownData, NOTHING_KNOWN, type KnownData } from './lost-data'
 import { digestOf, hasPlainRule, isAlike, outliner } from './outline'
 import { leads } from './survey'
 import type { GroupBrief } from './types'
+import { peerStatusIn } from './visibility'
 
 export interface GroupRow {
   readonly groupId: string
@@ -67,14 +68,16 @@ function claimedIn({ words }: GroupRow, id: string): ExpectedMember | undefined 
 
 /** The moment of one group, as if it were a cluster of its own. A member that only the group names is expected, too. */
 export function partOf(moment: ClusterMoment, row: GroupRow): ClusterMoment {
-  const known = moment.expected.filter(({ id }) => row.ids.includes(id)).map((each) => ({ ...each, voter: claimedIn(row, each.id)?.voter ?? each.voter }))
+  const known = moment.expected.filter(({ id }) => row.ids.includes(id)).map((each) => ({ ...each, voter: claimedIn(row, each.id)?.voter ?? (each.voter && row.words[row.ids.indexOf(each.id)]?.role !== 'observer') }))
   const named = row.ids.flatMap((id) => (known.some((each) => each.id === id) ? [] : (claimedIn(row, id) ?? [])))
   const observations = moment.observations.filter(({ nodeId }) => row.ids.includes(nodeId)).map(({ readings: _ofMember, ...observation }) => {
     const word = row.words[row.ids.indexOf(observation.nodeId)]
     return { ...observation, groups: word ? [word] : [] }
   })
   const isRunning = row.isOfShards === true && moment.observations.some(({ reachability }) => reachability === 'ok')
-  return { ...moment, expected: [...known, ...named], observations, ...((row.kind === 'watchers' || isRunning) && { outsiders: moment.expected.filter(({ id }) => !row.ids.includes(id)) }) }
+  const peerStatus = observations.every(({ reachability }) => reachability === 'ok') ? {} : peerStatusIn(moment)
+  const ineligible = row.kind === 'data' ? barredByWatchers(moment) : []
+  return { ...moment, expected: [...known, ...named], observations, ...(ineligible.length > 0 && { ineligible }), ...(Object.keys(peerStatus).length > 0 && { peerStatus }), ...((row.kind === 'watchers' || isRunning) && { outsiders: moment.expected.filter(({ id }) => !row.ids.includes(id)) }) }
 }
 
 /** Finds the members and outlines again. Returns null if the group is gone: nobody speaks of it, and none of its members is silent. */
@@ -174,7 +177,9 @@ export function tableAt(before: GroupTable, moment: ClusterMoment, lagEntries: n
 }
 
 /** What a state comes to, for all groups of one shape. */
-export interface Verdict extends Pick<GroupBrief, 'state' | 'need' | 'margin'> {
+export interface Verdict extends Pick<GroupBrief, 'state' | 'writes' | 'need' | 'margin'> {
+  /** The rule by which they refuse writes. */
+  readonly refusal: string | undefined
   readonly leaderId: string | null
   /** The keys of their issues. */
   readonly issues: readonly string[]

@@ -1,5 +1,5 @@
 /** The replication groups of a cluster: one, one with its configuration group, or several (queues, shards, streams). */
-import type { ClusterMoment, GroupKind, GroupObservation, NodeObservation } from '../observation'
+import type { ClusterMoment, GroupKind, GroupObservation, Ineligibility, NodeObservation } from '../observation'
 import type { ClusterDerivation } from './types'
 
 /** How many groups a derivation and a view hold: the worst ones. */
@@ -41,3 +41,7 @@ export function tellsOfSeveral(moment: ClusterMoment): boolean {
 
 /** What the members say of themselves and their links. */
 export const withoutGroups = (moment: ClusterMoment): ClusterMoment => ({ ...moment, observations: moment.observations.map((each) => ({ ...each, groups: [] })) })
+
+/** The members of the data that the watchers would not promote. A watcher takes part in no other group. */
+export const barredByWatchers = ({ observations }: ClusterMoment): readonly Ineligibility[] =>
+  observations.flatMap(({ groups: [group] }) => (group?.kind === 'watchers' ? (group.ineligible ?? []) : []))

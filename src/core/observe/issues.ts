@@ -3,10 +3,13 @@ import type { Alarm, Reachability } from '../observation'
 import { ALARM_CODES, isUnknown, silenceOf } from '../observation'
 import { accusationsOf, MISBEHAVIOUR } from './accusations'
 import { smallerMargin, whyWritesWait } from './configuration'
+import { dependencyDown } from './dependency'
 import { engineIssues } from './engine-issues'
 import { isCutBetween, isCutFromLeader, linkFailed } from './link-issues'
 import { lacksMajority } from './margin'
+import { notObserved } from './not-observed'
 import { failoverIn, primaryIssues, whyPrimaryStopped } from './primary'
+import { cannotTakeOver, ineligibleIn } from './promotion'
 import { CONSOLE, lossInWords, sentence } from './sentence'
 import { tooFewFor } from './store'
 import type { Survey, Voice } from './survey'
@@ -14,6 +17,7 @@ import { isJoining, nameOf } from './survey'
 import { figure } from './topology'
 import type { ClusterState, Disagreement, FollowerLag, HealthIssue, QuorumMargin, TopologyLink } from './types'
 import { splitViews, whyViewStopped } from './view-words'
+import { canaryIssues } from './writes'
 
 export interface IssueInput {
   readonly survey: Survey
@@ -24,15 +28,8 @@ export interface IssueInput {
   readonly lag: readonly FollowerLag[]
 }
 
-const CAUSE_OF: Readonly<Record<Exclude<Reachability, 'ok' | 'damaged'> | 'no-secret', string>> = {
-  refused: 'cause.process-down',
-  timeout: 'cause.hangs-or-cut-off',
-  'auth-failed': 'cause.credentials',
-  'no-secret': 'cause.no-secret',
-  'tunnel-down': 'cause.tunnel',
-  stopped: 'cause.stopped',
-  ended: 'cause.ended',
-  unknown: 'cause.not-told',
+const CAUSE_OF: Readonly<Partial<Record<Reachability | 'no-secret', string>>> = {
+  refused: 'cause.process-down', stopped: 'cause.stopped', ended: 'cause.ended', unknown: 'cause.not-told',
 }
 
 function nodeFailed({ survey }: IssueInput): HealthIssue[] {
@@ -40,13 +37,12 @@ function nodeFailed({ survey }: IssueInput): HealthIssue[] {
   const look = survey.rule === 'primary' && failoverIn(survey) !== 'automatic' ? 'advice.check-old-primary' : 'advice.check-node'
   return survey.voices.flatMap((voice) => {
     const why = voice.observation && silenceOf(voice.observation)
-    if (voice.stale || why === null || why === 'ok' || why === 'damaged') return []
+    if (voice.stale || why === null || why === 'ok' || why === 'damaged' || survey.unobserved.has(voice.id)) return []
     return [{
       key: `node-failed:${voice.id}`, code: 'node-failed' as const, severity: 'warning' as const,
       clusterId: survey.moment.clusterId, nodeId: voice.id, by: [CONSOLE],
       sentence: sentence('issue.node-failed', { name: voice.name, whyKey: `reachability.${why}` }),
-      cause: CAUSE_OF[why],
-      advice: why === 'auth-failed' || why === 'no-secret' ? 'advice.check-credentials' : why === 'tunnel-down' ? 'advice.check-tunnel' : look,
+      cause: CAUSE_OF[why] ?? 'cause.hangs-or-cut-off', advice: look,
     }]
   })
 }
@@ -94,8 +90,8 @@ function highLatency({ survey, links }: IssueInput): HealthIssue[] {
 
 function lowAvailability({ survey, state, margin }: IssueInput): HealthIssue[] {
   // At the edge of the quorum and beyond it, other issues say more.
-  if (state !== 'at-risk' || margin.canLose === 0 || survey.rule === 'primary') return []
-  const value = margin.answering / margin.voters
+  if (state !== 'at-risk' || (margin.canLose ?? 0) === 0 || survey.rule === 'primary') return []
+  const value = (margin.answering + survey.voters.filter(({ id }) => survey.unobserved.has(id)).length) / margin.voters
   const limit = survey.thresholds.lowAvailabilityShare
   if (value >= limit) return []
   return [{
@@ -137,7 +133,7 @@ function quorumIssues({ survey, state, margin, disagreements }: IssueInput): Hea
   // A single cause has an issue of its own, which says more.
   const silent = survey.counted.filter((voice) => !voice.answering && !voice.stale).length
   const others = survey.partition !== null || margin.faulty > 0 || survey.lost.size > 0 || disagreements.some(({ about }) => about !== 'members')
-  if (silent + Number(others) === 1) return []
+  if (silent + Number(others) === 1 || (silent === 0 && !others && ineligibleIn(survey).size > 0)) return []
   return [{
     key: 'quorum-at-risk', code: 'quorum-at-risk', severity: 'warning', clusterId, by,
     sentence: survey.lineup === null ? withNeeded('issue.quorum-at-risk', counts) : smallerMargin(survey, 0),
@@ -179,6 +175,7 @@ function replicationLag({ survey, lag }: IssueInput): HealthIssue[] {
   const limit = survey.thresholds.lagEntries
   return lag.flatMap((each): HealthIssue[] => {
     if (isUnknown(each.entries) || each.entries <= BigInt(Math.floor(limit)) || survey.byId.get(each.nodeId)?.answering !== true) return []
+    if (ineligibleIn(survey).get(each.nodeId)?.reason === 'delayed') return []
     if (isCutFromLeader(survey, each.nodeId) || isCutBetween(survey, each.nodeId, each.by) || isApart(survey, survey.byId.get(each.nodeId)) || isJoining(survey.byId.get(each.nodeId))) return []
     const value = Number(each.entries)
     return [{
@@ -193,7 +190,7 @@ function replicationLag({ survey, lag }: IssueInput): HealthIssue[] {
 const CRITICAL_ALARM = /^(nospace|no-space|corrupt|disk-failed)$/i
 
 /** The whole cluster refuses writes under it, although it has a leader. */
-export const stopsWrites = ({ code }: Alarm): boolean => code === 'NOSPACE' || code === 'CORRUPT'
+const stopsWrites = ({ code }: Alarm): boolean => code === 'NOSPACE' || code === 'CORRUPT'
 
 /** Every member repeats an alarm of the whole cluster: it is one issue. */
 function clusterAlarms({ survey }: IssueInput): HealthIssue[] {
@@ -203,7 +200,7 @@ function clusterAlarms({ survey }: IssueInput): HealthIssue[] {
     const kind = alarm.toLowerCase()
     return {
       key: `engine-alarm:${alarm}`, code: 'engine-alarm', severity: 'critical', clusterId: survey.moment.clusterId, nodeIds: by, by,
-      sentence: sentence(`issue.alarm.${kind}`, { alarm }), cause: `cause.alarm.${kind}`, advice: `advice.alarm.${kind}`,
+      sentence: sentence(`issue.alarm.${kind}`, { alarm }), cause: `cause.alarm.${kind}`, advice: `advice.alarm.${kind}`, stopsWrites: true,
     }
   })
 }
@@ -238,8 +235,11 @@ function misbehaviour({ survey }: IssueInput): HealthIssue[] {
   })
 }
 
-const OF_GROUPS = [dataLost, quorumIssues, splitViews, primaryIssues, disagreementIssues, lowAvailability, replicationLag]
-const ALL = [dataLost, nodeFailed, memberDamaged, quorumIssues, splitViews, primaryIssues, disagreementIssues, linkFailed, lowAvailability, highLatency, replicationLag, misbehaviour, clusterAlarms, engineAlarms, engineIssues]
+const OF_GROUPS = [dataLost, quorumIssues, splitViews, primaryIssues, cannotTakeOver, disagreementIssues, lowAvailability, replicationLag]
+const ALL = [
+  dataLost, dependencyDown, notObserved, nodeFailed, memberDamaged, quorumIssues, splitViews, primaryIssues, disagreementIssues, linkFailed, lowAvailability,
+  highLatency, replicationLag, misbehaviour, clusterAlarms, engineAlarms, engineIssues, cannotTakeOver, canaryIssues,
+]
 
 /** Finds the issues of the members and links, of one group, or of both. A cluster that was stopped on purpose has none. */
 export function issuesOf(input: IssueInput, about: 'members' | 'group' | 'both'): HealthIssue[] {

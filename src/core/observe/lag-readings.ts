@@ -105,10 +105,15 @@ function ofStandbys({ voices, byId, reign }: Survey, primary: NonNullable<Return
     if (feed === undefined) return compared(voice, primary)
     const { sender, peer } = feed
     // A primary may tell whom it feeds without telling how far.
-    return peer.lag.basis === 'self-report-difference' ? { ...compared(voice, primary), flow: peer.flow, ...(peer.sync && { sync: peer.sync }) } : fedBy(sender, voice, peer)
+    const ahead = sender.group !== null && sender.observation !== null && leads(sender.group) ? { ...sender, group: sender.group, observation: sender.observation } : primary
+    return peer.lag.basis === 'self-report-difference' ? { ...compared(voice, ahead), flow: peer.flow, ...(peer.sync && { sync: peer.sync }) } : fedBy(sender, voice, peer)
   })
   const strangers = feeds.filter(({ peer }, at) => !byId.has(peer.id) && feeds.findIndex((each) => each.peer.id === peer.id) === at)
-  return [...members, ...strangers.map(({ sender, peer }) => fedBy(sender, { id: peer.id, name: peer.name ?? peer.id, answering: true }, peer))]
+  // A primary that follows another lags behind that one.
+  const source = others.find(({ id, group }) => group !== null && primary.group.sources?.includes(id))
+  const back = feeds.find(({ sender, peer }) => sender === source && peer.id === primary.id && peer.lag.basis !== 'self-report-difference')
+  const own = back ? [fedBy(back.sender, primary, back.peer)] : source?.group && source.observation ? [compared(primary, { ...source, group: source.group, observation: source.observation })] : []
+  return [...members, ...own, ...strangers.map(({ sender, peer }) => fedBy(sender, { id: peer.id, name: peer.name ?? peer.id, answering: true }, peer))]
 }
 
 /** At most one reading per member; none at all while a leader is missing. */

@@ -119,7 +119,7 @@ describe('groups that take no writes', () => {
     expect(told(calm)).toEqual(['quorate', 'well', `${own} 3 of 3 watchers agree; they can lose 1.`])
     expect(told(of(data('r1'), data('r2'), watcher('s1'), watcher('s2'), silent('s3')))).toEqual(['at-risk', 'watch', `${own} 2 of 3 watchers agree; losing one more stops failovers. s3 is silent.`, 'node-failed:s3'])
     expect(told(of(data('r1'), data('r2'), watcher('s1', 3), watcher('s2', 3), silent('s3')))).toEqual([
-      'at-risk', 'needs-you', `${own} No failover is possible: 2 of 3 watchers agree, and it takes 3. s3 is silent.`, 'quorum-lost@watchers', 'node-failed:s3',
+      'at-risk', 'needs-you', 'Writes go on. r1 leads. 1 standby follows. No failover is possible: 2 of 3 watchers agree, and it takes 3. s3 is silent.', 'quorum-lost@watchers', 'node-failed:s3',
     ])
   })
 

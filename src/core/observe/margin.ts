@@ -1,22 +1,21 @@
 import { isDown, isUnknown, type ClusterMoment } from '../observation'
 import { accusationsOf, faultyAtLeast } from './accusations'
-import { isFedFromAfar, leads, mainGroup, primaryIn, spareAmong, type Survey, type Voice } from './survey'
+import { ineligibleIn, isFault } from './promotion'
+import { followEachOther, isFedFromAfar, leads, mainGroup, primaryIn, spareAmong, type Survey, type Voice } from './survey'
 import type { MemberState, QuorumMargin } from './types'
+import { isRemote } from './visibility'
 
-/** It is known not to take part. A member that refused, or whose process is known not to run, is down; a timeout tells so only while others do answer. */
-function isKnownDown(voice: Voice, othersAnswer: boolean): boolean {
-  if (voice.stale || voice.observation === null) return false
-  const { reachability } = voice.observation
-  return isDown(reachability) || (reachability === 'timeout' && othersAnswer)
+/** It is known not to take part: it refused, its process does not run, or others report it down. A mere timeout counts only while others answer. */
+function isKnownDown({ unobserved, reportedDown }: Survey, { id, stale, observation }: Voice, othersAnswer: boolean): boolean {
+  if (stale || observation === null || unobserved.has(id)) return false
+  return isDown(observation.reachability) || reportedDown.has(id) || (observation.reachability === 'timeout' && othersAnswer)
 }
 
 /** It may well take part without the console knowing. */
-function isBlindSpot(voice: Voice, othersAnswer: boolean): boolean {
-  if (!voice.answering) return !isKnownDown(voice, othersAnswer)
+function isBlindSpot(survey: Survey, voice: Voice, othersAnswer: boolean): boolean {
+  if (!voice.answering) return !isKnownDown(survey, voice, othersAnswer)
   return voice.group === null || isFedFromAfar(voice.group) || (voice.group.rule !== 'primary' && typeof voice.group.leaderId === 'object' && voice.group.leaderId !== null)
 }
-
-const isAttached = ({ observation }: Voice): boolean => observation?.source.path === 'direct' || observation?.source.path === 'ssh'
 
 /** Voters that agree on a leader who does not deny it. */
 export const agreeingIn = ({ reign }: Survey): ReadonlySet<string> => (reign === null || reign.denied ? new Set() : reign.agreeing)
@@ -40,18 +39,29 @@ export function lacksMajority(survey: Survey): boolean {
 /** Every member takes part, as the cluster was built. */
 function isWhole(survey: Survey): boolean {
   const { voters, counted, lineup, deciders, rule, partition } = survey
+  if ([...ineligibleIn(survey).values()].some(isFault)) return false
   if (agreeingIn(survey).size < voters.length || (typeof rule === 'object' && partition?.isCertain === true)) return false
   return lineup === null || (lineup.outside.length === 0 && counted.every(({ answering }) => answering) && (deciders === null || isWhole(deciders)))
+}
+
+/** How many of `ids` lead, or could take over. A second primary can only if it holds the first one's writes. */
+export function candidatesAmong(survey: Survey, ids: ReadonlySet<string>): number {
+  const [ineligible, primary] = [ineligibleIn(survey), survey.rule === 'primary' ? primaryIn(survey) : undefined]
+  const isOtherSource = (voice: Voice): boolean => primary !== undefined && voice !== primary && voice.group !== null && leads(voice.group) && !followEachOther(primary, voice, survey.byId)
+  return survey.voters.filter((voice) => ids.has(voice.id) && !ineligible.has(voice.id) && !isOtherSource(voice)).length
 }
 
 /** How many more members may fail after those of `gone`; negative if writes stop. A lineup needs one member, and the votes to take the others out. */
 function spareWithout(survey: Survey, gone: readonly string[]): number {
   const { lineup, deciders, electorates } = survey
-  const left = new Set([...agreeingIn(survey)].filter((id) => !survey.lost.has(id) && !gone.includes(id)))
-  const waitsFor = primaryIn(survey)?.group?.waitsFor
+  // Where members vote, one that a fault keeps from taking over cannot be relied on to acknowledge either.
+  const faulty = survey.rule === 'majority' ? [...ineligibleIn(survey).values()].filter(isFault).map(({ memberId }) => memberId) : []
+  const left = new Set([...agreeingIn(survey)].filter((id) => !survey.lost.has(id) && !gone.includes(id) && !faulty.includes(id)))
+  const { waitsFor, canLoseMax = Infinity } = primaryIn(survey)?.group ?? {}
   // A standby that nobody can ask counts on the word of its primary.
   const confirming = waitsFor === undefined ? Infinity : waitsFor.among.filter((id) => left.has(id) || !survey.byId.has(id)).length - waitsFor.count
-  if (lineup === null) return Math.min(confirming, spareAmong(electorates, left))
+  const successors = candidatesAmong(survey, left) < left.size ? candidatesAmong(survey, left) - 1 : Infinity
+  if (lineup === null) return Math.min(confirming, successors, canLoseMax - gone.length, spareAmong(electorates, left))
   const votes = deciders === null ? Infinity : spareWithout(deciders, gone)
   return Math.min(left.size - 1, left.size === lineup.members.length ? Math.max(0, votes) : votes)
 }
@@ -61,8 +71,9 @@ export function stateOf(survey: Survey, earlier: { readonly everLed: boolean }):
   if (voters.length === 0) return 'unknown'
   // The members of a lineup name their first before any configuration is decided.
   const isNew = survey.lineup?.fence.value === 0n || (deciders !== null && !hasBeenLed(deciders.moment))
-  if (isNew && !voters.some((voice) => isKnownDown(voice, true))) return 'starting'
+  if (isNew && !voters.some((voice) => isKnownDown(survey, voice, true))) return 'starting'
   if (quorum) return isWhole(survey) && faultyAtLeast(accusationsOf(survey), agreeingIn(survey)) === 0 && survey.lost.size === 0 ? 'quorate' : 'at-risk'
+  if (voters.every(({ observation }) => observation?.isUnidentified)) return 'unknown'
   // A group whose members were stopped while the rest of its cluster runs has lost its quorum.
   if (survey.moment.outsiders === undefined && voters.every((voice) => !voice.stale && voice.observation?.reachability === 'stopped')) return 'stopped'
   // A member that has lost its majority says so after seconds. Until then, nobody confirms its view.
@@ -70,9 +81,9 @@ export function stateOf(survey: Survey, earlier: { readonly everLed: boolean }):
   const answering = voters.filter((voice) => voice.answering).length
   if (rule === 'primary' && survey.reign !== null) return 'no-quorum'
   // Members that tell nothing of their logs may have had many leaders.
-  const mayBeNew = voters.some((voice) => voice.answering && (voice.group === null ? !isAttached(voice) : !isUnknown(voice.group.log.last) || !isUnknown(voice.group.log.committed)))
+  const mayBeNew = voters.some((voice) => voice.answering && (voice.group === null ? !isRemote(voice.observation) : !isUnknown(voice.group.log.last) || !isUnknown(voice.group.log.committed)))
   if (mayBeNew && typeof rule !== 'object' && rule !== 'primary' && deciders === null && !earlier.everLed && !hasBeenLed(survey.moment)) return 'starting'
-  const blind = voters.filter((voice) => isBlindSpot(voice, answering > 0)).map(({ id }) => id)
+  const blind = voters.filter((voice) => isBlindSpot(survey, voice, answering > 0)).map(({ id }) => id)
   return blind.length > 0 && spareAmong(survey.electorates, new Set([...agreeingIn(survey), ...blind])) >= 0 ? 'unknown' : 'no-quorum'
 }
 
@@ -110,7 +121,9 @@ export function marginOf(survey: Survey, state: MemberState): QuorumMargin {
   const faulty = faultyAtLeast(accusationsOf(survey), agreeing)
   const spare = spareWithout(survey, []) - faulty
   const unasked = survey.view?.unasked ?? 0
-  const canLose = state === 'unknown' || state === 'stopped' ? null : quorum ? Math.max(spare, 0) : Math.min(-1, spare)
+  // Members that only the console misses may be what the cluster can spare.
+  const isUnseen = quorum && spare <= 0 && voters.some(({ id }) => survey.unobserved.has(id))
+  const canLose = state === 'unknown' || state === 'stopped' || isUnseen ? null : quorum ? Math.max(spare, 0) : Math.min(-1, spare)
   return {
     voters: voters.length + unasked,
     answering: voters.filter((voice) => voice.answering).length,
@@ -118,6 +131,6 @@ export function marginOf(survey: Survey, state: MemberState): QuorumMargin {
     faulty,
     needed,
     canLose,
-    critical: quorum ? criticalOf(survey, faulty) : [],
+    critical: quorum && !isUnseen ? criticalOf(survey, faulty) : [],
   }
 }

@@ -1,10 +1,22 @@
 /** Groups with one primary and its standbys. Nobody votes there, so their words and issues are not those of an election. */
 import { isUnknown, type GroupObservation } from '../observation'
+import { candidatesAmong } from './margin'
 import { about, fenceParameters, sentence } from './sentence'
-import { compareFences, isFedFromAfar, leads, primaryIn, type Survey, type Voice } from './survey'
+import { compareFences, followEachOther, isFedFromAfar, leads, primaryIn, type Survey, type Voice } from './survey'
 import type { HealthIssue, Sentence } from './types'
 
 const primariesIn = ({ voices }: Survey): Voice[] => voices.filter(({ group }) => group !== null && leads(group))
+
+/** Says that several primaries take writes as intended; null if there is only one. */
+export function coPrimariesInWords(survey: Survey): Sentence | null {
+  const primaries = primariesIn(survey).filter(({ id }) => survey.reign?.agreeing.has(id))
+  const [first, ...others] = primaries
+  if (survey.rule !== 'primary' || first === undefined || others.length === 0) return null
+  return about(others.every((other) => followEachOther(first, other, survey.byId)) ? 'leads.mutual' : 'leads.sources', primaries)
+}
+
+/** Members that follow and take no writes. */
+const standbyCount = (survey: Survey): number => survey.voters.length - Math.max(1, primariesIn(survey).length)
 
 /** The primary's word, or that of any standby if the primary is gone. */
 export const failoverIn = (survey: Survey): NonNullable<GroupObservation['failover']> =>
@@ -12,17 +24,25 @@ export const failoverIn = (survey: Survey): NonNullable<GroupObservation['failov
 
 /** Standbys that the primary feeds and that nobody can ask, because their addresses are not known. */
 function unasked(survey: Survey): Sentence[] {
-  const strangers = primaryIn(survey)?.group?.peers.filter(({ id, isSubscriber }) => !survey.byId.has(id) && isSubscriber !== true) ?? []
+  const strangers = primaryIn(survey)?.group?.peers.filter(({ id, isSubscriber, isArchiver }) => !survey.byId.has(id) && !isSubscriber && !isArchiver) ?? []
   return strangers.length === 0 ? [] : [about('margin.standbys.unasked', strangers.map(({ id, name = id }) => ({ name })))]
 }
 
-/** The margin while every member follows. */
-export function standbysInWords(survey: Survey, canLose: number): Sentence[] {
-  const [count, failover, others] = [survey.voters.length - 1, failoverIn(survey), unasked(survey)]
-  if (count === 0) return others.length > 0 ? others : [sentence('margin.standbys.none')]
-  const awaited = canLose > 0 ? [] : survey.voters.filter(({ id }) => primaryIn(survey)?.group?.waitsFor?.among.includes(id))
+function standbysFollow(survey: Survey, canLose: number): Sentence {
+  const count = standbyCount(survey)
+  if (count === 0) return sentence('margin.plain', { canLose })
+  if (canLose > 0) return sentence('margin.standbys.whole', { count, canLose })
+  if (candidatesAmong(survey, survey.reign?.agreeing ?? new Set()) <= 1) return sentence('margin.standbys.ineligible', { count })
+  const awaited = survey.voters.filter(({ id }) => primaryIn(survey)?.group?.waitsFor?.among.includes(id))
+  return awaited.length > 0 ? about('margin.standbys.awaited', awaited, { count }) : sentence('margin.standbys.needed', { count, canLose })
+}
+
+/** The margin while every member follows. `limited` replaces its figure, if something outside the group decides that. */
+export function standbysInWords(survey: Survey, canLose: number, limited: readonly Sentence[] | null): Sentence[] {
+  const [count, failover, others] = [standbyCount(survey), failoverIn(survey), unasked(survey)]
+  if (survey.voters.length === 1) return others.length > 0 ? others : [sentence('margin.standbys.none')]
   return [
-    awaited.length > 0 ? about('margin.standbys.awaited', awaited, { count }) : sentence(canLose > 0 ? 'margin.standbys.whole' : 'margin.standbys.needed', { count, canLose }),
+    ...(limited === null ? [standbysFollow(survey, canLose)] : [sentence('margin.follow', { count }), ...limited]),
     ...(failover === 'automatic' ? [] : [sentence(`margin.failover.${failover}`)]), ...others,
   ]
 }
@@ -42,8 +62,9 @@ export function whyPrimaryStopped(survey: Survey): Pick<HealthIssue, 'sentence' 
 }
 
 function twoPrimaries(survey: Survey): HealthIssue[] {
-  const primaries = primariesIn(survey)
-  if (primaries.length < 2) return []
+  // A former primary that refuses writes cannot diverge.
+  const primaries = primariesIn(survey).filter(({ id, group }) => survey.reign?.agreeing.has(id) === true || group?.writesRefused === undefined)
+  if (primaries.length < 2 || primaries.every(({ id }) => survey.reign?.agreeing.has(id))) return []
   const ids = primaries.map(({ id }) => id)
   const later = primaryIn(survey)?.group?.fence
   const old = primaries.find(({ group }) => group !== null && later !== undefined && !isUnknown(later) && !isUnknown(group.fence) && compareFences(group.fence, later) === -1)
@@ -57,7 +78,7 @@ function astray(survey: Survey): HealthIssue[] {
   const later = primary?.group?.fence
   if (primary === undefined || later === undefined) return []
   return survey.voters.flatMap(({ id, name, group }): HealthIssue[] => {
-    if (group === null || leads(group) || isFedFromAfar(group) || survey.reign?.agreeing.has(id) === true) return []
+    if (group === null || (leads(group) && group.writesRefused === undefined) || isFedFromAfar(group) || survey.reign?.agreeing.has(id) === true) return []
     const isLeftBehind = !isUnknown(later) && !isUnknown(group.fence) && compareFences(group.fence, later) === -1
     const kind = isLeftBehind ? 'left-behind' : 'detached'
     return [{

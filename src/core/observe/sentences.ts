@@ -5,6 +5,7 @@
  * parameters. One that ends in `AtMs` is a time of day; any other that ends in `Ms` is a duration, to be written as people do ("12 s").
  * Numbers that decide between singular and plural come as numbers. A fence travels as text, for it may exceed 2^53.
  */
+import { CLAIM_SENTENCES } from './claim-sentences'
 import { GROUP_SENTENCES } from './group-sentences'
 import { SHARD_SENTENCES } from './shards/sentences'
 
@@ -109,6 +110,7 @@ export const SENTENCES = {
   'state.behind.unseen': ['forMs'],
   'state.behind.last-seen': ['forMs', 'lastKey'],
 
+  ...CLAIM_SENTENCES,
   ...GROUP_SENTENCES,
   ...SHARD_SENTENCES,
   // Events that earlier versions recorded have this key.

@@ -6,11 +6,13 @@ import type { ClusterMoment, Fence, GroupObservation, Measured, MemberClaim, Nod
 import { isDown, isUnknown, knownOr, unknown } from '../observation'
 import { ByzantineQuorum } from '../quorum'
 import { configurationPart, dataGroups, onlyVotes } from './groups'
+import { hierarchicalSpare, type VotingGroups } from './hierarchical-quorum'
 import { areApart, partitionOf, type Partition } from './partition'
 import { quorumSize } from './quorum-rule'
 import { rosterFinder, type Roster } from './roster'
 import type { LostData, Thresholds } from './types'
 import { newestView, type View } from './view'
+import { isRemote, isUnobserved, reportedStatus, type PeerStatus } from './visibility'
 
 export interface Voice {
   readonly id: string
@@ -47,6 +49,8 @@ export interface Reign {
 export interface Electorate {
   readonly ids: readonly string[]
   readonly needed: number
+  /** If votes have weights, these decide in place of `needed`. */
+  readonly votingGroups?: VotingGroups
 }
 
 /** The members of a group in which all hold every entry, by the newest configuration that anybody tells. */
@@ -86,6 +90,10 @@ export interface Survey {
   readonly electorates: readonly Electorate[]
   /** Voters that say nothing to the others, by the word of enough of them. Only where members may lie. */
   readonly mute: ReadonlySet<string>
+  /** Members that do not answer, and that those who do report as down. */
+  readonly reportedDown: ReadonlySet<string>
+  /** Members whose silence is a fact about the console: they may well take part. */
+  readonly unobserved: ReadonlySet<string>
   /** Members whose word proves that acknowledged data is lost. */
   readonly lost: ReadonlyMap<string, LostData>
   readonly partition: Partition | null
@@ -256,7 +264,9 @@ function reignAlong(lineup: Lineup, voters: readonly Voice[], silentAfterMs: num
 function unnamedLeaderOf({ fence }: GroupObservation, voters: readonly Voice[]): GroupObservation | null {
   let best: { readonly group: GroupObservation | null; readonly fence: Measured<Fence> } = { group: null, fence }
   for (const { group } of voters) {
-    if (group !== null && leads(group) && !isUnknown(group.fence) && !isUnknown(best.fence) && (compareFences(group.fence, best.fence) ?? -1) >= 0) best = { group, fence: group.fence }
+    if (group === null || !leads(group)) continue
+    const isLatest = isUnknown(group.fence) || isUnknown(best.fence) ? best.group === null : (compareFences(group.fence, best.fence) ?? -1) >= 0
+    if (isLatest) best = { group, fence: group.fence }
   }
   return best.group
 }
@@ -265,7 +275,7 @@ function unnamedLeaderOf({ fence }: GroupObservation, voters: readonly Voice[]):
 const fenceOf = ({ fence, leaderId }: GroupObservation, voters: readonly Voice[]): Measured<Fence> =>
   (isUnknown(fence) ? (voters.find(({ group }) => group?.leaderId === leaderId && !isUnknown(group.fence))?.group?.fence ?? fence) : fence)
 
-function reignOf(voters: readonly Voice[], byId: ReadonlyMap<string, Voice>, rule: QuorumRule): Reign | null {
+function reignOf(voters: readonly Voice[], byId: ReadonlyMap<string, Voice>, rule: QuorumRule, reportedDown: Survey['reportedDown']): Reign | null {
   const groups = new Map<string, { leaderId: string; fence: Measured<Fence>; agreeing: Set<string> }>()
   for (const { id, group: own } of voters) {
     const group = own?.followsUnnamed === true ? unnamedLeaderOf(own, voters) : own
@@ -278,16 +288,34 @@ function reignOf(voters: readonly Voice[], byId: ReadonlyMap<string, Voice>, rul
   }
   let best: { leaderId: string; fence: Measured<Fence>; agreeing: Set<string> } | null = null
   for (const each of groups.values()) if (best === null || each.agreeing.size > best.agreeing.size) best = each
-  return best === null ? null : { ...best, denied: isDenied(byId.get(best.leaderId), best.leaderId, best.fence, rule) }
+  return best === null ? null : { ...best, denied: (rule !== 'byzantine' && reportedDown.has(best.leaderId)) || isDenied(byId.get(best.leaderId), best.leaderId, best.fence, rule) }
 }
 
-/** The member that says that it is primary in the highest fence, with the standbys that it feeds directly or through other standbys. */
+/** True if what `from` writes reaches `to`, directly or through other primaries. */
+function replicatesTo(from: Voice, to: Voice, byId: Survey['byId']): boolean {
+  const upstream = new Set(to.group?.sources)
+  for (const id of upstream) for (const next of byId.get(id)?.group?.sources ?? []) upstream.add(next)
+  return upstream.has(from.id)
+}
+
+export const followEachOther = (one: Voice, other: Voice, byId: Survey['byId']): boolean => replicatesTo(one, other, byId) && replicatesTo(other, one, byId)
+
+const isOtherSource = ({ id, group }: Voice): boolean => group?.ineligible?.some(({ memberId, reason }) => memberId === id && reason === 'other-source') === true
+
+/** Two primaries are meant to take writes side by side: they follow each other, or feed one multi-source replica. */
+const areCoPrimaries = (primary: Voice, other: Voice, byId: Survey['byId']): boolean =>
+  followEachOther(primary, other, byId) || isOtherSource(other)
+  || [...byId.values()].some(({ group }) => group !== null && !leads(group) && [primary, other].every(({ id }) => group.sources?.includes(id)))
+
+/** The member that says that it is primary in the highest fence, with its co-primaries and the standbys that they feed, directly or not. */
 function reignOfPrimary(voters: readonly Voice[], byId: Survey['byId']): Reign | null {
   const follows = (voice: Voice | undefined, primary: Voice, hops: number): boolean => {
     const group = voice?.group ?? null
-    if (voice === primary || group === null) return voice === primary
-    if (hops === 0 || leads(group) || group.leaderId === null) return false
-    const source = isUnknown(group.leaderId) ? voters.find((each) => each.group?.peers.some(({ id }) => id === voice?.id)) : byId.get(group.leaderId)
+    if (voice === undefined || voice === primary || group === null) return voice === primary
+    if (leads(group)) return areCoPrimaries(primary, voice, byId)
+    if (group.isFedFromArchive) return true
+    if (hops === 0 || group.leaderId === null) return false
+    const source = isUnknown(group.leaderId) ? voters.find((each) => each.group?.peers.some(({ id }) => id === voice.id)) : byId.get(group.leaderId)
     return follows(source, primary, hops - 1)
   }
   const reigns = voters.flatMap((primary): Reign[] => {
@@ -295,7 +323,8 @@ function reignOfPrimary(voters: readonly Voice[], byId: Survey['byId']): Reign |
     return [{ leaderId: primary.id, fence: primary.group.fence, agreeing: new Set(voters.filter((voice) => follows(voice, primary, voters.length)).map(({ id }) => id)), denied: false }]
   })
   const later = (one: Reign, other: Reign): number => (isUnknown(one.fence) || isUnknown(other.fence) ? 0 : (compareFences(other.fence, one.fence) ?? 0))
-  return reigns.sort((one, other) => later(one, other) || other.agreeing.size - one.agreeing.size)[0] ?? null
+  const refuses = ({ leaderId }: Reign): number => Number(byId.get(leaderId ?? '')?.group?.writesRefused !== undefined)
+  return reigns.sort((one, other) => later(one, other) || other.agreeing.size - one.agreeing.size || refuses(one) - refuses(other))[0] ?? null
 }
 
 export const primaryIn = ({ reign, byId }: Pick<Survey, 'reign' | 'byId'>): Voice | undefined => byId.get(reign?.leaderId ?? '')
@@ -304,6 +333,8 @@ export const primaryIn = ({ reign, byId }: Pick<Survey, 'reign' | 'byId'>): Voic
 export const isLed = ({ quorum, rule, reign }: Survey): boolean => quorum || (rule === 'primary' && reign !== null)
 
 function electoratesOf(voters: readonly Voice[], rule: QuorumRule): readonly Electorate[] {
+  const votingGroups = voters.find(({ group }) => group?.votingGroups !== undefined)?.group?.votingGroups
+  if (votingGroups) return [{ ids: voters.map(({ id }) => id), needed: -hierarchicalSpare(votingGroups, new Set()), votingGroups }]
   const halves = voters.some(({ half }) => half !== undefined) ? (['incoming', 'outgoing'] as const) : [null]
   const said = voters.reduce((most, { group }) => Math.max(most, group?.needed ?? 0), 0)
   return halves.map((other) => {
@@ -328,7 +359,7 @@ function muteAmong(voters: readonly Voice[], silentAfterMs: number): ReadonlySet
 
 /** How many of `ids` are beyond what a quorum takes, where that is fewest; negative where it takes more. */
 export function spareAmong(electorates: readonly Electorate[], ids: ReadonlySet<string>): number {
-  return Math.min(...electorates.map((each) => each.ids.filter((id) => ids.has(id)).length - each.needed))
+  return Math.min(...electorates.map((each) => (each.votingGroups ? hierarchicalSpare(each.votingGroups, ids) : each.ids.filter((id) => ids.has(id)).length - each.needed)))
 }
 
 /** By moment, its last survey: deriving, finding events and remembering all ask for the same. */
@@ -345,6 +376,18 @@ export function surveyOf(moment: ClusterMoment, nowMs: number, thresholds: Thres
 /** It takes no entries of a leader whose log ends before what it has committed. */
 const isAhead = (loss: LostData | undefined): boolean => loss !== undefined && 'had' in loss && loss.leaderId !== null
 
+/** A watcher that would take no part in a failover. */
+const isIdleWatcher = ({ id, group }: Voice): boolean => group?.kind === 'watchers' && group.ineligible?.some(({ memberId }) => memberId === id) === true
+
+function unobservedAmong({ voices, rule, reign, quorum }: Pick<Survey, 'voices' | 'rule' | 'reign' | 'quorum'>, statuses: ReadonlyMap<string, PeerStatus | undefined>): Set<string> {
+  if (statuses.size === 0) return new Set()
+  const othersAnswer = voices.some(({ answering }) => answering)
+  // An elected leader steps down soon after it loses its majority. Until then, the members that the console misses may make it up.
+  const mayHaveQuorum = rule === 'majority' && !quorum && (reign === null ? voices.some(({ group }) => group?.followsUnnamed) : !reign.denied)
+  const isFollowed = (id: string): boolean => !quorum && voices.some(({ group }) => group?.leaderId === id)
+  return new Set(voices.filter((voice) => isUnobserved(voice, statuses.get(voice.id), mayHaveQuorum || isFollowed(voice.id), othersAnswer)).map(({ id }) => id))
+}
+
 function surveyed(moment: ClusterMoment, nowMs: number, thresholds: Thresholds, lost: Survey['lost']): Survey {
   const asked = { moment, nowMs, thresholds, rosterOf: rosterFinder(), rosterTexts: new Map<Roster, string>() }
   const configuration = newestConfiguration(asked)
@@ -359,14 +402,17 @@ function surveyed(moment: ClusterMoment, nowMs: number, thresholds: Thresholds, 
   const partition = partitionOf(voices.flatMap(({ answering, observation }) => (answering && observation !== null ? [observation] : [])), thresholds.staleAfterMs)
   const isCutOff = ({ id, group }: Voice): boolean => rule !== 'byzantine' && partition?.isCertain === true && typeof group?.leaderId === 'string' && areApart(partition, id, group.leaderId)
   // A voter that is cut off from its leader, or has committed more than its leader holds, cannot follow it, whatever it says.
-  const able = voters.filter((voice) => !mute.has(voice.id) && !isCutOff(voice) && !isAhead(lost.get(voice.id)))
+  const able = voters.filter((voice) => !mute.has(voice.id) && !isCutOff(voice) && !isAhead(lost.get(voice.id)) && !isIdleWatcher(voice))
+  const statuses = new Map(voices.flatMap(({ id, answering }) => (answering ? [] : [[id, reportedStatus(moment, voices, id, thresholds.staleAfterMs)] as const])))
+  const reportedDown = new Set(voices.flatMap(({ id, observation }) => (statuses.get(id) === 'down' && (isRemote(observation) || observation?.reachability === 'tunnel-down') ? [id] : [])))
   const lineup = configuration && lineupOf(configuration, moment, byId)
-  const reign = view !== null ? { leaderId: null, fence: view.fence, agreeing: view.agreeing, denied: false } : lineup !== null ? reignAlong(lineup, able, thresholds.staleAfterMs) : typeof rule === 'object' ? leaderlessReign(able, needed, partition) : rule === 'primary' ? reignOfPrimary(able, byId) : reignOf(able, byId, rule)
+  const reign = view !== null ? { leaderId: null, fence: view.fence, agreeing: view.agreeing, denied: false } : lineup !== null ? reignAlong(lineup, able, thresholds.staleAfterMs) : typeof rule === 'object' ? leaderlessReign(able, needed, partition) : rule === 'primary' ? reignOfPrimary(able, byId) : reignOf(able, byId, rule, reportedDown)
   const waitsFor = primaryIn({ reign, byId })?.group?.waitsFor
   const commits = reign !== null && !reign.denied && (waitsFor === undefined || waitsFor.among.length >= waitsFor.count)
   const quorum = commits && spareAmong(electorates, reign.agreeing) >= 0
   const deciding = configurationPart(moment)
   const deciders = deciding && surveyOf(deciding, nowMs, thresholds)
   const counted = lineup === null ? voters : voices.filter(({ voter, expected }) => voter || expected)
-  return { ...asked, voices, byId, voters, counted, lineup, view, deciders, rule, needed, electorates, mute, lost, partition, reign, quorum }
+  const unobserved = unobservedAmong({ voices, rule, reign, quorum }, statuses)
+  return { ...asked, voices, byId, voters, counted, lineup, view, deciders, rule, needed, electorates, mute, reportedDown, unobserved, lost, partition, reign, quorum }
 }

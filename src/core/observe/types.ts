@@ -35,7 +35,7 @@ export interface QuorumMargin {
   /** How many of those that agree have broken the protocol at least, by the word of others. */
   readonly faulty: number
   readonly needed: number
-  /** How many more voters may fail before writes stop; negative where quorum is already lost; null where it is not known. */
+  /** How many more voters may fail before writes stop; negative where quorum is already lost; null where it is not known. Only members that can take over count. */
   readonly canLose: number | null
   /** Members or failure domains whose loss alone would stop writes. */
   readonly critical: readonly string[]
@@ -164,8 +164,12 @@ export interface HealthIssue {
   readonly isEffect?: true
   /** In a cluster of several groups: how many groups have this issue, and the worst of them. */
   readonly groups?: { readonly count: number; readonly worst: readonly string[] }
-  /** Of an engine's rule: the cluster refuses writes because of it. */
+  /** The cluster, or some of its groups, refuse writes because of it. */
   readonly stopsWrites?: true
+  /** Only some writes are refused because of it. */
+  readonly stopsSomeWrites?: true
+  /** Its alert waits at least this long, whatever its rule says. */
+  readonly pendingForMsMin?: number
 }
 
 export type LimitUnit = 'ms' | 'share' | 'entries' | 'days' | 'changes' | 'bytes' | 'count'
@@ -178,13 +182,19 @@ export interface EngineLimit {
   readonly isEffect?: true
   /** While the rule is broken the cluster refuses writes, although its groups have leaders. */
   readonly stopsWrites?: true
-  /** A reading names an intended layout, such as a pooler in front. The summary repeats it, and it raises no alert. */
+  /** While the rule is broken the cluster refuses some writes, such as those to one database. */
+  readonly stopsSomeWrites?: true
+  /** While the rule is switched on, this shared issue is not raised: the rule has the engine's own cause and advice for it. */
+  readonly replaces?: IssueCode
+  /** A reading names an intended layout, such as a pooler in front. The summary repeats it, and it raises no alert. As `writesRefused`: the cluster is meant to be read-only. */
   readonly isLayout?: true
 }
 
 export interface Thresholds {
   /** An answer older than this is stale. */
   readonly staleAfterMs: number
+  /** Nothing came before, and nothing follows: a warning counts without having lasted. */
+  readonly isSingleLook?: true
   /** Rules that the user has switched off: their warnings do not put a cluster on watch. */
   readonly rulesOff?: readonly string[]
   readonly highLatencyMs: number
@@ -252,6 +262,8 @@ export interface GroupDerivation {
   readonly groupId: string
   readonly state: MemberState
   readonly writes: Writes
+  /** Writes are refused by design, as in a standby cluster. That is no outage. */
+  readonly isReadOnly?: true
   readonly sentence: Sentence
   readonly leader: Claim<string | null>
   readonly fence: Claim<Fence>
@@ -277,7 +289,7 @@ export interface GroupBrief extends Omit<GroupDerivation, 'matrix' | 'positions'
   readonly ailment: Sentence | null
 }
 
-/** stopped: has no quorum · edge: cannot lose a member · reduced: lacks a member, and can lose another · lagging: a member is over the limit of lag. */
+/** stopped: takes no writes · edge: cannot lose a member · reduced: lacks a member, and can lose another · lagging: a member is over the limit of lag. */
 export const GROUP_CONDITIONS = ['stopped', 'edge', 'reduced', 'lagging', 'unknown'] as const
 export type GroupCondition = (typeof GROUP_CONDITIONS)[number]
 

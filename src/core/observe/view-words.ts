@@ -4,12 +4,6 @@ import type { Survey } from './survey'
 import type { HealthIssue, Sentence } from './types'
 import { viewsOf, type View } from './view'
 
-/** A commit waits for every member of the view. From here, a member that hangs looks like one that only the console cannot reach. */
-export function writesIn({ view, voters }: Survey): Sentence {
-  const silent = view === null || view.doubtful === 0 ? [] : voters.filter(({ observation }) => observation?.reachability === 'timeout')
-  return silent.length === 0 ? sentence('writes.go-on') : about('writes.unless-hung', silent)
-}
-
 /** The margin while every known member is in the view. */
 export const viewInWords = ({ size, unasked }: View, canLose: number): Sentence[] => [
   sentence(canLose > 0 ? 'margin.whole' : size === 1 ? 'margin.single' : 'margin.small', { agreeing: size, voters: size, canLose }),

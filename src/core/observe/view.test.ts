@@ -25,7 +25,7 @@ test('every member takes writes, none leads, and each tells its own backlog', ()
 })
 
 test('a silent member holds up commits only while it may be in the view', () => {
-  expect(seen(member('n1', 3), member('n2', 3), silent('n3')).text).toMatch(/^Writes go on, unless n3 hangs: then every commit waits until it is out of the view\./)
+  expect(seen(member('n1', 3), member('n2', 3), silent('n3')).text).toMatch(/^Writes may be blocked: if n3 hangs, every commit waits until it is out of the view\./)
   expect(seen(member('n1', 4, 2), member('n2', 4, 2), silent('n3'))).toMatchObject({
     state: 'at-risk', codes: ['node-failed'], text: 'Writes go on. Any member of view 4 takes them. n3 is silent; losing one more stops writes.',
   })

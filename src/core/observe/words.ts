@@ -2,6 +2,7 @@
  * Every sentence in English: for the command line, notifications and logs, and the English catalogue of the screens. A bar parts singular from
  * plural.
  */
+import { CLAIMS_IN_ENGLISH } from './claim-sentences'
 import { GROUPS_IN_ENGLISH } from './group-sentences'
 import type { SentenceKey } from './sentences'
 import { SHARDS_IN_ENGLISH } from './shards/sentences'
@@ -11,7 +12,7 @@ type Parameters = Sentence['parameters']
 
 export const ENGLISH = {
   'writes.go-on': 'Writes go on.',
-  'writes.unless-hung': 'Writes go on, unless {names} hangs: then every commit waits until it is out of the view. | Writes go on, unless {names} hang: then every commit waits until they are out of the view.',
+  'writes.unless-hung': 'Writes may be blocked: if {names} hangs, every commit waits until it is out of the view. | Writes may be blocked: if {names} hang, every commit waits until they are out of the view.',
   'writes.stopped': 'Writes have stopped.',
   'writes.stopped-for': 'Writes have stopped for {forMs}.',
   'writes.unread': 'Reads and strong writes have stopped.',
@@ -107,6 +108,7 @@ export const ENGLISH = {
   'state.behind.unseen': 'This console is behind. What it shows is {forMs} old.',
   'state.behind.last-seen': 'This console is behind. What it shows is {forMs} old; the cluster was last seen {lastKey}.',
 
+  ...CLAIMS_IN_ENGLISH,
   ...GROUPS_IN_ENGLISH,
   ...SHARDS_IN_ENGLISH,
   'group.says': 'Group {group}: {groupKey}',
@@ -163,7 +165,7 @@ export const ENGLISH = {
   'issue.alarm.nospace': 'The database is full (alarm {alarm}); writes have stopped.',
   'issue.alarm.corrupt': 'The data of the members differs (alarm {alarm}); writes have stopped.',
   'issue.partition': '{names} is cut off from {others}. | {names} are cut off from {others}.',
-  'issue.partitions': 'The network is split into {sides} sides: {names} are cut off from {others}.',
+  'issue.partitions': 'The members form {sides} sides that do not hear each other in time: {names}, apart from {others}.',
   'issue.link-cut': '{from} and {to} do not hear each other.',
   'issue.link-failed': '{to} hears nothing from {from}.',
   'issue.high-latency.node': '{name} takes {rttMs} to answer; the limit is {limitMs}.',
@@ -217,8 +219,8 @@ export const ENGLISH = {
   'cause.damaged': 'Its disk lost or changed what was written, or files in its data folder were changed, removed or replaced.',
   'cause.data-lost': 'A disk lost what was written to it, or an old or shortened data folder was put in the place of the right one.',
   'cause.not-told': 'The cause is not known.',
-  'cause.network-cut-both': 'The network between them drops packets in both directions.',
-  'cause.network-cut': 'The network between the two drops packets in this direction.',
+  'cause.network-cut-both': 'The network between them may drop packets, or their machines may be too busy to answer.',
+  'cause.network-cut': 'The network between the two may drop packets in this direction, or a machine may be too busy.',
   'cause.overload-or-distance': 'The host is overloaded, its disk is slow, or the path is long or congested.',
   'cause.several-down': 'Members are down, or cannot be reached from here.',
   'cause.majority-down': 'A majority of the voters is down or cannot be reached.',
@@ -258,7 +260,7 @@ export const ENGLISH = {
   'advice.renew-certificate': 'Renew the certificate, one member at a time.',
   'advice.steady-leader': 'Check flush times and round trips. Raise the election timeout if they come near it.',
   'advice.check-clock': 'See whether the time service runs on the host, and on this computer.',
-  'advice.check-network': 'Check the network between the two hosts: routes, firewalls, packet loss.',
+  'advice.check-network': 'Check the load of the hosts, and the network between them: routes, firewalls, packet loss.',
   'advice.check-load': 'Check processor, disk and network load of the host.',
   'advice.restore-members': 'Bring the missing members back before anything else is changed.',
   'advice.restore-majority': 'Bring members back until a majority answers. Only if they are lost for good, go on without them: the Lab can do that for clusters that Quorate runs.',

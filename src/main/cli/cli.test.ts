@@ -143,10 +143,11 @@ describe('output', () => {
 
 describe('exit codes', () => {
   test('of a moment', () => {
-    expect(exitCodeOfMoment(moment, 'quorate')).toBe(EXIT.ok)
-    expect(exitCodeOfMoment(moment, 'at-risk')).toBe(EXIT.atRisk)
-    expect(exitCodeOfMoment(moment, 'no-quorum')).toBe(EXIT.noQuorum)
-    expect(exitCodeOfMoment({ ...moment, observations: moment.observations.slice(2) }, 'unknown')).toBe(EXIT.unreachable)
+    expect(exitCodeOfMoment(moment, { state: 'quorate', writes: 'accepted' })).toBe(EXIT.ok)
+    expect((['refused', 'partial', 'unknown'] as const).map((writes) => exitCodeOfMoment(moment, { state: 'quorate', writes }))).toEqual([4, 1, 1])
+    expect(exitCodeOfMoment(moment, { state: 'at-risk', writes: 'accepted' })).toBe(EXIT.atRisk)
+    expect(exitCodeOfMoment(moment, { state: 'no-quorum', writes: 'partial' })).toBe(EXIT.noQuorum)
+    expect(exitCodeOfMoment({ ...moment, observations: moment.observations.slice(2) }, { state: 'unknown', writes: 'unknown' })).toBe(EXIT.unreachable)
   })
 
   test('of failures', () => {

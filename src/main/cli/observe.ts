@@ -3,7 +3,7 @@ import { addressOf, type Target } from '../../contract/engines'
 import { viewIn } from '../../contract/groups'
 import { ok, present, type Failure, type Result } from '../../core/base'
 import type { ClusterMoment } from '../../core/observation'
-import { asOf, DEFAULT_THRESHOLDS, NOTHING_EARLIER, remember, type ClusterState } from '../../core/observe'
+import { asOf, DEFAULT_THRESHOLDS, NOTHING_EARLIER, remember, type ClusterDerivation, type ClusterState } from '../../core/observe'
 import { type Engine, engineOf, loadTls, ObservedCluster, probe } from '../console/engines'
 import { engineLimits } from '../console/health'
 import type { Tunnels } from '../ssh'
@@ -47,7 +47,7 @@ async function observeMembers({ target, ifAsked }: AddressTarget, options: Obser
   const cluster = new ObservedCluster({ clusterId: engine.id, engine, target, tls: tls.value, tunnels, withheld: null, nowMs: Date.now, timeoutMs })
   const written = addressOf(engine, target.endpoints.join(','), target.tls === null ? false : (target.tls.verify ?? true))
   // A round lasts as long as its slowest member: the words of the others are not stale for that.
-  const thresholds = { ...DEFAULT_THRESHOLDS, ...engineLimits(engine.rules), staleAfterMs: DEFAULT_THRESHOLDS.staleAfterMs + timeoutMs }
+  const thresholds = { ...DEFAULT_THRESHOLDS, ...engineLimits(engine.rules), staleAfterMs: DEFAULT_THRESHOLDS.staleAfterMs + timeoutMs, ...(options.watcher === null && { isSingleLook: true as const }) }
   let earlier = NOTHING_EARLIER
   try {
     if (ifAsked !== undefined) await cluster.discover()
@@ -121,16 +121,17 @@ const BY_STATE: Readonly<Record<ClusterState, ExitCode>> = {
   quorate: EXIT.ok, 'at-risk': EXIT.atRisk, starting: EXIT.atRisk, unknown: EXIT.atRisk, behind: EXIT.atRisk, 'no-quorum': EXIT.noQuorum, stopped: EXIT.noQuorum,
 }
 
-export function exitCodeOfMoment(moment: ClusterMoment, state: ClusterState): ExitCode {
-  const answered = moment.observations.some((each) => each.reachability === 'ok')
-  return answered || state === 'stopped' ? BY_STATE[state] : EXIT.unreachable
+export function exitCodeOfMoment(moment: ClusterMoment, { state, writes }: Pick<ClusterDerivation, 'state' | 'writes'>): ExitCode {
+  if (state !== 'stopped' && !moment.observations.some((each) => each.reachability === 'ok')) return EXIT.unreachable
+  if (writes === 'refused') return EXIT.noQuorum
+  return writes !== 'accepted' && state === 'quorate' ? EXIT.atRisk : BY_STATE[state]
 }
 
 function tell(observed: Result<Observed>, options: ObserveOptions): Outcome {
   if (!observed.ok) return failed(observed.error)
   const { cluster, moment, derivation, failure } = observed.value
   const text = options.json ? observationJson(cluster, moment, derivation) : observationTable(cluster, moment, derivation)
-  if (failure === null) return printed(text, exitCodeOfMoment(moment, derivation.state))
+  if (failure === null) return printed(text, exitCodeOfMoment(moment, derivation))
   // One reason for one endpoint is told once; of several, each has its own.
   return options.json || moment.observations.length > 1 ? { ...failed(failure), stdout: `${text}\n` } : failed(failure)
 }

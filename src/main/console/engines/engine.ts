@@ -30,6 +30,8 @@ export interface Answer {
   readonly moreToTell?: Promise<void>
   /** What runs there, if the name and version of the engine do not say enough, as in one of its modes. */
   readonly label?: string
+  /** The ids of known members whose place this one has taken, as a node does that returns without its data. They leave the list. */
+  readonly replaces?: readonly string[]
   /** The engine's own name for the cluster, which the attach dialog suggests. */
   readonly clusterName?: string
   /** If several groups take writes: the one that holds the canary's key. */

@@ -147,6 +147,6 @@ test('a password that was not kept is not said to be rejected', async () => {
   await cluster.observeAll()
   const { sentence, issues } = derive(cluster.moment(), 0)
   expect([sentence, ...issues.map((each) => each.sentence)].map((each) => say(each))).toEqual([
-    'Unknown. The password or key was not kept on this machine; enter it again.', expect.stringContaining('its password or key was not kept on this machine'),
+    'Unknown. The password or key was not kept on this machine; enter it again.', 'Quorate lacks the password or key for a:1.',
   ])
 })

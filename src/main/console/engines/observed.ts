@@ -190,10 +190,13 @@ export class ObservedCluster {
       source: { endpoint: target.endpoint, path: this.#options.tunnels === null ? 'direct' : 'ssh' },
     }
     if (!outcome.ok) {
-      const { reachability, message, hint, lacksSecret } = outcome.trouble
-      return { ...silentObservation(about, reachability, `${message} ${hint}`), ...(lacksSecret && { lacksSecret }) }
+      const { reachability, message, hint, lacksSecret, unreachedHost } = outcome.trouble
+      return {
+        ...silentObservation(about, reachability, `${message} ${hint}`), ...(lacksSecret && { lacksSecret }), ...(unreachedHost !== undefined && { unreachedHost }),
+        ...(this.#membership.members.length === 0 && { isUnidentified: true }),
+      }
     }
-    const { clusterId, memberId, said, vouchesFor, trail, ...told } = outcome.answer
+    const { clusterId, memberId, said, vouchesFor, trail, replaces = [], ...told } = outcome.answer
     const own = this.#membership.engineClusterId
     if (own !== null && clusterId !== null && own !== clusterId) {
       return silentObservation(about, 'unknown',
@@ -201,7 +204,9 @@ export class ObservedCluster {
     }
     if (memberId === null) {
       this.#keep(afterEntrance(this.#membership, { endpoint: target.endpoint, clusterId, members: told.members }))
-      return { ...said, ...about }
+      if (told.moreToTell !== undefined) this.#named.set(target.nodeId, { members: null, moreToTell: told.moreToTell })
+      const { members, given } = this.#membership
+      return { ...said, ...about, ...(members.length === 0 && given.length === 1 && { isUnidentified: true }) }
     }
     if (this.#membership.removed.includes(memberId)) {
       return silentObservation(about, 'unknown', `${target.endpoint} answers as ${memberId}, which was removed from the cluster.`)
@@ -209,6 +214,7 @@ export class ObservedCluster {
     this.#named.set(memberId, told)
     if (vouchesFor !== undefined) this.#keep(afterVouching(this.#membership, target.endpoint, vouchesFor))
     this.#hear({ endpoint: target.endpoint, clusterId, memberId, members: told.members, dropsNobody: told.namesSome ?? this.#options.engine.forgetsMembers })
+    for (const { id } of this.#membership.members) if (id !== memberId && replaces.includes(id)) this.#keep(without(this.#membership, id))
     if (target.memberId !== null && target.memberId !== memberId) {
       return silentObservation(about, 'unknown',
         `${target.endpoint} answers as another member (${memberId}). Its advertised address may be wrong, or a proxy stands before it.`)

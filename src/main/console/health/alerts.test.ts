@@ -65,7 +65,8 @@ describe('one alert', () => {
   test('there is a rule for every kind of issue, and none twice', () => {
     const codes = DEFAULT_RULES.map(({ code }) => code)
     expect([...codes].sort()).toEqual([
-      'certificate-expiry', 'clock-offset', 'data-lost', 'engine-alarm', 'group-over-bound', 'high-latency', 'host-away', 'host-clock', 'host-cpu', 'host-disk', 'host-memory', 'leader-changes', 'link-failed', 'low-availability', 'member-damaged', 'members-disagree', 'misbehaviour', 'move-taken-back', 'move-waits', 'no-leader', 'node-failed', 'quorum-at-risk', 'quorum-lost', 'quota', 'replication-lag', 'saga-stuck', 'slow-disk', 'standby-astray', 'transaction-in-doubt', 'two-primaries',
+      'canary-failed', 'canary-refused', 'cannot-take-over',
+      'certificate-expiry', 'clock-offset', 'data-lost', 'dependency-down', 'engine-alarm', 'group-over-bound', 'high-latency', 'host-away', 'host-clock', 'host-cpu', 'host-disk', 'host-memory', 'leader-changes', 'link-failed', 'low-availability', 'member-damaged', 'members-disagree', 'misbehaviour', 'move-taken-back', 'move-waits', 'no-leader', 'node-failed', 'not-observed', 'quorum-at-risk', 'quorum-lost', 'quota', 'replication-lag', 'saga-stuck', 'slow-disk', 'standby-astray', 'transaction-in-doubt', 'two-primaries',
     ])
   })
 })

@@ -75,7 +75,7 @@ function hold(tracked: TrackedAlert, issue: HealthIssue, rule: AlertRule, { atMs
   // An alert keeps the words it fired with.
   const words = tracked.alert.phase === 'pending' && { by, sentence, cause, advice }
   const told: AlertState = { ...tracked.alert, ...words, ...about(issue), severity, seenAtMs: atMs }
-  const fires = told.phase === 'pending' && heldMs >= rule.pendingForMs
+  const fires = told.phase === 'pending' && heldMs >= Math.max(rule.pendingForMs, issue.pendingForMsMin ?? 0)
   return { alert: fires ? { ...told, phase: 'firing', firedAtMs: atMs } : told, present: true, told: true, heldMs, goneMs: 0 }
 }
 

@@ -74,7 +74,7 @@ export class RuleBook {
   }
 
   private inherited(clusterId: string | null): readonly AlertRule[] {
-    const built = [...DEFAULT_RULES, ...this.engineRules(clusterId).map(asAlertRule)]
+    const built = [...DEFAULT_RULES, ...this.engineRules(clusterId).filter(({ isLayout }) => !isLayout).map(asAlertRule)]
     if (clusterId === null) return built
     const set = this.setOf(clusterId)
     return built.map((rule) => changed(this.of(null).get(rule.code) ?? rule, set === null ? {} : RULE_SETS[rule.code]?.[set]))

@@ -12,6 +12,7 @@ export const RULE_SETS: Readonly<Record<string, ReturnType<typeof row>>> = {
   'no-leader': waits(2_000, 3_000, 10_000),
   'members-disagree': waits(3_000, 5_000, 15_000),
   'node-failed': waits(2_000, 3_000, 10_000),
+  'not-observed': waits(2_000, 3_000, 10_000),
   'quorum-at-risk': waits(2_000, 3_000, 10_000),
   'low-availability': waits(2_000, 3_000, 10_000),
   'link-failed': waits(3_000, 5_000, 15_000),

@@ -17,6 +17,11 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
   rule('two-primaries', 3_000, 3_000, true),
   rule('standby-astray', 15_000, 3_000, true),
   rule('node-failed', 2_000, 3_000, true),
+  rule('not-observed', 2_000, 3_000, true),
+  rule('cannot-take-over', 10_000, 5_000, true),
+  rule('canary-refused', 0, 3_000, true),
+  rule('canary-failed', 15_000, 3_000, true),
+  rule('dependency-down', 1_000, 2_000, true),
   rule('data-lost', 0, 5_000, true),
   rule('member-damaged', 0, 3_000, true),
   rule('quorum-at-risk', 2_000, 3_000, false),
@@ -51,9 +56,11 @@ export const asAlertRule = ({ code, pendingForMs, severity, isEffect, limit, sou
 
 /** The rules of an engine that are switched on, with the limits that the user has set. Without `rules`: as the engine brings them. */
 export function engineLimits(own: readonly EngineRule[], rules: readonly AlertRule[] = []): Pick<Thresholds, 'engineRules'> {
-  const limits = own.flatMap(({ code, severity, limit, isEffect, stopsWrites }) => {
+  const limits = own.flatMap(({ code, limit, pendingForMs: _pending, source: _source, words: _words, ...flags }) => {
     const set = rules.find((each) => each.code === code)
-    return set?.enabled === false ? [] : [[code, { severity, limit: limit && { ...limit, value: set?.limit?.value ?? limit.value }, ...(isEffect && { isEffect }), ...(stopsWrites && { stopsWrites }) }] as const]
+    // Switching a rule off ends its alert. It does not make the summary claim that writes go on.
+    if (set?.enabled === false && flags.stopsWrites !== true) return []
+    return [[code, { ...flags, limit: limit && { ...limit, value: set?.limit?.value ?? limit.value } }] as const]
   })
   return own.length === 0 ? {} : { engineRules: Object.fromEntries(limits) }
 }

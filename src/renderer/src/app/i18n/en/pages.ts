@@ -86,6 +86,7 @@ export default {
     severity: { info: 'info', warning: 'warning', critical: 'critical' },
     codes: {
       'transaction-in-doubt': 'Transaction in doubt', 'saga-stuck': 'Saga stuck', 'move-waits': 'Move waits', 'move-taken-back': 'Move taken back', 'group-over-bound': 'Group above the bound',
+      'not-observed': 'Not observed', 'cannot-take-over': 'Cannot take over', 'canary-refused': 'Test write refused', 'canary-failed': 'Canary cannot write', 'dependency-down': 'Dependency down',
       'two-primaries': 'Two primaries', 'standby-astray': 'Standby does not follow',
       'leader-changes': 'Frequent leader changes', 'slow-disk': 'Slow disk', quota: 'Running out of space', 'certificate-expiry': 'Certificate expires', 'clock-offset': 'Clock of a member is off',
       'node-failed': 'Node failed', 'member-damaged': 'Member damaged', 'data-lost': 'Data lost', 'link-failed': 'Link failed', 'high-latency': 'High latency', 'low-availability': 'Low availability', 'no-leader': 'No leader', 'members-disagree': 'Members disagree',
@@ -93,6 +94,8 @@ export default {
     },
     codeHints: {
       'transaction-in-doubt': 'It holds keys, and its outcome is not known.', 'saga-stuck': 'A step can be neither done nor undone.', 'move-waits': 'Slots wait for a group or a transaction.', 'move-taken-back': 'A move of slots failed.', 'group-over-bound': 'It has a tenth more slots than the mean.',
+      'not-observed': 'Quorate cannot reach members, or lacks credentials.', 'cannot-take-over': 'A fault keeps a member from being promoted.',
+      'canary-refused': 'The engine refuses or blocks the write of the canary.', 'canary-failed': 'Its login, grant or connection fails.', 'dependency-down': 'A cluster that this one depends on takes no writes.',
       'two-primaries': 'More than one member takes writes as primary.', 'standby-astray': 'A standby answers, and gets nothing from the primary.',
       'leader-changes': 'Counted over 15 minutes.', 'slow-disk': 'Most flushes are slow for seconds, or one hangs.', quota: 'A database nears its quota, or a disk is full.', 'certificate-expiry': 'Nobody can connect after that.', 'clock-offset': 'It differs from the clock of this computer.',
       'node-failed': 'A member does not answer.', 'member-damaged': 'A member cannot trust its own data.', 'data-lost': 'A member proves that committed entries are missing.', 'link-failed': 'A member hears nothing from another.', 'high-latency': 'An answer or a round trip takes too long.', 'low-availability': 'Too few members answer.',

@@ -89,6 +89,7 @@ export default {
     severity: { info: '信息', warning: '警告', critical: '严重' },
     codes: {
       'transaction-in-doubt': '事务悬而未决', 'saga-stuck': 'Saga 受阻', 'move-waits': '迁移在等待', 'move-taken-back': '迁移已撤回', 'group-over-bound': '组超出上限',
+      'not-observed': '未被观测', 'cannot-take-over': '无法接管', 'canary-refused': '测试写入被拒绝', 'canary-failed': '金丝雀无法写入', 'dependency-down': '依赖不可用',
       'two-primaries': '两个主节点', 'standby-astray': '备库未跟随',
       'leader-changes': '领导者频繁更换', 'slow-disk': '磁盘缓慢', quota: '空间即将用尽', 'certificate-expiry': '证书即将到期', 'clock-offset': '成员时钟偏差',
       'node-failed': '节点故障', 'member-damaged': '成员数据损坏', 'data-lost': '数据丢失', 'link-failed': '链路故障', 'high-latency': '高延迟', 'low-availability': '可用性低', 'no-leader': '没有领导者', 'members-disagree': '成员意见不一',
@@ -96,6 +97,8 @@ export default {
     },
     codeHints: {
       'transaction-in-doubt': '它锁定了键，而结果未知。', 'saga-stuck': '某个步骤既无法完成也无法撤销。', 'move-waits': '槽位在等待某个组或事务。', 'move-taken-back': '槽位迁移失败。', 'group-over-bound': '其槽位比平均值多出一成以上。',
+      'not-observed': 'Quorate 连不上成员，或缺少凭据。', 'cannot-take-over': '有成员因故障而无法被提升。',
+      'canary-refused': '引擎拒绝或阻塞了金丝雀的写入。', 'canary-failed': '它的登录、授权或连接失败。', 'dependency-down': '本集群依赖的集群无法写入。',
       'two-primaries': '不止一个成员在作为主节点接受写入。', 'standby-astray': '备库有应答，但没有从主节点收到数据。',
       'leader-changes': '按 15 分钟统计。', 'slow-disk': '多数刷盘持续数秒缓慢，或有一次刷盘卡住。', quota: '数据库接近配额，或磁盘已满。', 'certificate-expiry': '到期后将无法连接。', 'clock-offset': '与本机时钟不一致。',
       'node-failed': '有成员没有应答。', 'member-damaged': '有成员自身的数据不可信。', 'data-lost': '有成员证明已提交的日志缺失。', 'link-failed': '有成员收不到另一成员的消息。', 'high-latency': '应答或往返耗时过长。', 'low-availability': '应答的成员过少。',
