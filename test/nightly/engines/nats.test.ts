@@ -57,7 +57,7 @@ describe.skipIf(!hasNats())('NATS', () => {
     const { untilWell, untilSeen } = await watch(cluster.target())
     await untilWell()
     await cluster.servers.kill('n3')
-    cluster.run('n3', true)
+    cluster.run('n3', { alone: true })
     await untilSeen('n3 answers and does not count', (seen) => isShort(seen) && seen.moment.observations.every(({ reachability }) => reachability === 'ok'))
     await cluster.servers.kill('n3')
     cluster.run('n3')
@@ -68,7 +68,7 @@ describe.skipIf(!hasNats())('NATS', () => {
     const metaVoters = (count: number) => ({ derivation }: Seen) => derivation.groups.some(({ groupId, state, margin }) => groupId === 'meta' && state === 'quorate' && margin.voters === count)
     await untilSeen('the meta group has two voters', metaVoters(2))
     cluster.run('n3')
-    await untilSeen('n3 has rejoined, or has switched JetStream off', (seen) => metaVoters(3)(seen) || seen.moment.observations.some(({ reason }) => reason?.includes('without JetStream')))
+    await untilSeen('n3 has rejoined, or has switched JetStream off', (seen) => metaVoters(3)(seen) || seen.derivation.issues.some(({ code }) => code === 'nats.jetstream-off'))
 
     await Promise.all([cluster.servers.kill('n2'), cluster.servers.kill('n3')])
     await untilSeen('no quorum', ({ derivation }) => derivation.state === 'no-quorum')

@@ -1,6 +1,8 @@
 /** Three servers of NATS with the stream ORDERS and its consumer billing, each of three replicas, in the account APP. */
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
+import path from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Target } from '../../../../src/contract/engines'
 import { freePorts } from '../../support/ports'
@@ -10,12 +12,13 @@ import { installed, PATIENCE_MS, Servers } from './servers'
 export const NAMES = ['n1', 'n2', 'n3'] as const
 export const MONITOR = { user: 'quorate', password: 'watch-4711' }
 /** They have their names as passwords. */
-export const [APP, ADMIN] = ['app', 'admin']
+export const [APP, SMALL, ADMIN] = ['app', 'small', 'admin']
 /** Without a leader, nobody answers a request. */
 const REQUEST_MS = 3_000
 /** The rights of the README. */
 const ACCOUNTS = `accounts {
   APP { jetstream: enabled, users: [{ user: ${APP}, password: ${APP} }] }
+  SMALL { jetstream: { max_file: 300KB, max_mem: 0 }, users: [{ user: ${SMALL}, password: ${SMALL} }] }
   $SYS { users: [
     { user: ${MONITOR.user}, password: "${MONITOR.password}", permissions: { publish: ["$SYS.REQ.SERVER.*.VARZ", "$SYS.REQ.SERVER.*.JSZ"], subscribe: ["_INBOX.>"] } }
     { user: ${ADMIN}, password: ${ADMIN} }
@@ -29,6 +32,11 @@ export interface Reply {
   readonly error?: unknown
   readonly cluster?: { readonly leader?: string; readonly replicas?: readonly { readonly name: string; readonly current: boolean; readonly lag?: number }[] }
   readonly state?: { readonly last_seq: number }
+}
+
+interface Asker {
+  readonly at?: string
+  readonly user?: string
 }
 
 export class Nats {
@@ -57,10 +65,11 @@ export class Nats {
   }
 
   /** Starts a server. One that is `alone` has no route to the others, and they have none to it. */
-  run(name: string, alone = false): void {
+  run(name: string, { alone = false, hasJetStream = true } = {}): void {
     const routes = (alone ? ['127.0.0.1:1'] : NAMES.map((each) => this.endpointOf(each, 'routes'))).map((each) => `"nats-route://${each}"`)
     this.servers.start(name, ['nats-server', '-c', this.servers.file(`${name}.conf`, [
-      `server_name: ${name}`, `listen: ${this.endpointOf(name)}`, `http: ${this.endpointOf(name, 'monitoring')}`, `jetstream { store_dir: "${this.servers.folder(name)}" }`,
+      `server_name: ${name}`, `listen: ${this.endpointOf(name)}`, `http: ${this.endpointOf(name, 'monitoring')}`, `pid_file: "${name}.pid"`, 'lame_duck_grace_period: 50s',
+      hasJetStream ? `jetstream { store_dir: "${this.servers.folder(name)}", max_file_store: 4MB, max_memory_store: 2MB }` : '',
       `cluster { name: east, listen: ${alone ? '"127.0.0.1:-1"' : this.endpointOf(name, 'routes')}, routes: [${routes.join(', ')}] }`, ACCOUNTS,
     ].join('\n'))])
   }
@@ -70,11 +79,20 @@ export class Nats {
   }
 
   /** Asks until there is an answer without an error. */
-  request(subject: string, body: object = {}, { at = NAMES[0], user = APP }: { readonly at?: string; readonly user?: string } = {}): Promise<Reply> {
+  request(subject: string, body: object = {}, asker: Asker = {}): Promise<Reply> {
     return until(`an answer to ${subject}`, PATIENCE_MS, async () => {
-      const reply = await this.#ask(at, user, subject, JSON.stringify(body)).catch(() => null)
+      const reply = await this.tryOnce(subject, JSON.stringify(body), asker)
       return reply !== null && reply.error === undefined && reply
     })
+  }
+
+  /** Null if nobody answers. */
+  tryOnce(subject: string, body: string, { at = NAMES[0], user = APP }: Asker = {}): Promise<Reply | null> {
+    return this.#ask(at, user, subject, body).catch(() => null)
+  }
+
+  enterLameDuckMode(name: string): void {
+    process.kill(Number(readFileSync(path.join(this.servers.directory, `${name}.pid`), 'utf8')), 'SIGUSR2')
   }
 
   breakOne(): Promise<void> {

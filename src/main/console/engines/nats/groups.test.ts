@@ -12,7 +12,7 @@ import { jsz, META, nameless, replica, STREAM } from './recorded.fixture'
 const NAMES = ['n1', 'n2', 'n3'] as const
 const about = (nodeId: string) => ({ clusterId: 'c', nodeId, name: nodeId, atMs: 0, source: { endpoint: '', path: 'direct' as const } })
 const read = (self: string, text: string, known: readonly string[] = NAMES, kept = new KeptGroups(), unasked = '') =>
-  streamingOf(v.parse(jszSchema, parseExactJson(text)), self, known.map((name) => ({ id: name, name, addresses: name === unasked ? [] : [`${name}:4222`], voter: true })), kept)
+  streamingOf(v.parse(jszSchema, parseExactJson(text)), { self, isLameDuck: false, known: known.map((name) => ({ id: name, name, addresses: name === unasked ? [] : [`${name}:4222`], voter: true })) }, kept)
 const answer = (self: string, text: string, known?: readonly string[]): NodeObservation => ({ ...about(self), ...saidWith({ rttMs: 1, version: '2.9.10', groups: read(self, text, known).groups }) })
 const seen = (...observations: NodeObservation[]) => derive({ clusterId: 'c', atMs: 0, observations, expected: observations.map(({ nodeId: id }) => ({ id, name: id, endpoint: '', voter: true })) }, 0)
 const statesIn = (...observations: NodeObservation[]) => seen(...observations).groups.map(({ state }) => state)

@@ -14,6 +14,8 @@ export interface Source {
   readonly monitoringPort: number | null
   /** Infinity without TLS. */
   readonly certificateEndsAtMs: number
+  /** Only the client port tells. */
+  readonly isLameDuck?: boolean
   ask(page: keyof typeof PAGES): Promise<unknown>
 }
 
@@ -78,6 +80,7 @@ async function systemAccountAt(line: Line, wire: Wire, info: Info): Promise<Sour
   line.answerBytesMax = PAGE_BYTES_MAX
   return {
     monitoringPort: null, certificateEndsAtMs: line.certificateEndsAtMs,
+    get isLameDuck() { return wire.isLameDuck },
     async ask(page) {
       const text = await request(page)
       if (text === null) throw new TroubleError(lacksSystemAccount(line, info))

@@ -14,6 +14,8 @@ const MESSAGE = /^(H?)MSG +(\S+)(?: +\S+){1,3} +(\d{1,12})$/
 export class Wire {
   /** What the server says first. */
   readonly info: Promise<Info>
+  /** The server has announced that it shuts down. It tells only clients that were connected before. */
+  isLameDuck = false
   readonly #line: Line
   readonly #inbox = `_INBOX.${randomUUID()}`
   /** By what is waited for: `INFO`, `TLS`, `PONG`, or the subject of a reply. */
@@ -112,12 +114,17 @@ export class Wire {
     this.#bytes = rest.length
   }
 
+  #takeInfo(text: string): void {
+    this.isLameDuck ||= /"ldm":\s*true/.test(text)
+    this.#settle('INFO', text)
+  }
+
   #follow(control: string): void {
     const { endpoint, access, answerBytesMax } = this.#line
     const [, headers, subject, bytes] = MESSAGE.exec(control) ?? []
     if (Number(bytes) > answerBytesMax) this.#fail(new TroubleError(tooLarge(endpoint, answerBytesMax)))
     else if (subject !== undefined) this.#message = { subject, bytes: Number(bytes), hasHeaders: headers === 'H' }
-    else if (control.startsWith('INFO ')) this.#settle('INFO', control.slice('INFO '.length))
+    else if (control.startsWith('INFO ')) this.#takeInfo(control.slice('INFO '.length))
     else if (control === 'PING') this.#owesPong = true
     else if (control === 'PONG') this.#settle('PONG', '')
     else if (control.startsWith("-ERR 'Permissions Violation")) for (const key of this.#waiting.keys()) this.#settle(key, null)
