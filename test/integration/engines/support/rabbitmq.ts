@@ -1,14 +1,21 @@
 /** Three nodes of RabbitMQ with a port mapper of their own, and the quorum queues `orders` and `shop/payments`. The first node leads both. */
+import path from 'node:path'
 import type { Target } from '../../../../src/contract/engines'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
+import { publish } from './amqp'
 import { installed, PATIENCE_MS, Servers } from './servers'
+import { chosenPrograms } from './versions'
 
-/** The programs in /usr/sbin change the user. */
-const PROGRAMS = '/usr/lib/rabbitmq/bin'
+const CURRENT = chosenPrograms('rabbitmq-server')
+/** The programs in /usr/sbin and in conda's bin are wrappers that change the user or the folder. */
+const PROGRAMS = CURRENT === null ? '/usr/lib/rabbitmq/bin' : path.join(CURRENT, '../lib/rabbitmq/sbin')
+export const IS_CURRENT = CURRENT !== null
 export const NODES = ['rb1@localhost', 'rb2@localhost', 'rb3@localhost'] as const
 export const MONITOR = { user: 'quorate', password: 'watch-4711' }
 const ADMIN = `Basic ${btoa('guest:guest')}`
+const STARTED = 'Server startup complete'
+const CONFIRM_MS = 3_000
 /** One scheduler that does not spin. */
 const FRUGAL = '+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none'
 
@@ -28,7 +35,7 @@ export class RabbitMq {
   }
 
   static async start(options: RabbitMqOptions = {}): Promise<RabbitMq> {
-    const cluster = new RabbitMq(await freePorts(1 + 3 * NODES.length))
+    const cluster = new RabbitMq(await freePorts(1 + 4 * NODES.length))
     try {
       await cluster.#boot(options)
       return cluster
@@ -47,20 +54,39 @@ export class RabbitMq {
     return `127.0.0.1:${this.#portOf(node, 1)}`
   }
 
+  clientAddressOf(node: string): string {
+    return `127.0.0.1:${this.#portOf(node, 3)}`
+  }
+
   target(node: string = NODES[0]): Target {
     return { engine: 'rabbitmq', endpoints: [this.endpointOf(node)], tls: null, auth: MONITOR }
   }
 
   /** Calls the management API as the administrator. */
-  async api(method: string, path: string, body?: object, node: string = NODES[0]): Promise<unknown> {
-    const answer = await fetch(`http://${this.endpointOf(node)}/api/${path}`, { method, headers: { authorization: ADMIN, 'content-type': 'application/json' }, ...(body && { body: JSON.stringify(body) }) })
+  async api(method: string, page: string, body?: object, node: string = NODES[0]): Promise<unknown> {
+    const answer = await fetch(`http://${this.endpointOf(node)}/api/${page}`, { method, headers: { authorization: ADMIN, 'content-type': 'application/json' }, ...(body && { body: JSON.stringify(body) }) })
     const text = await answer.text()
-    if (!answer.ok) throw new Error(`${method} ${path}: ${answer.status} ${text}`)
+    if (!answer.ok) throw new Error(`${method} ${page}: ${answer.status} ${text}`)
     return text === '' ? null : JSON.parse(text)
   }
 
-  declare(vhost: string, name: string): Promise<unknown> {
-    return this.api('PUT', `queues/${encodeURIComponent(vhost)}/${encodeURIComponent(name)}`, { durable: true, arguments: { 'x-queue-type': 'quorum' } })
+  /** A quorum queue, unless `settings` give another type. */
+  declare(vhost: string, name: string, settings: object = {}, node: string = NODES[0]): Promise<unknown> {
+    const body = { durable: true, arguments: { 'x-queue-type': 'quorum', ...settings } }
+    return this.api('PUT', `queues/${encodeURIComponent(vhost)}/${encodeURIComponent(name)}`, body, node)
+  }
+
+  /** Whether a publish through this node is confirmed. */
+  publish(node: string, vhost: string, queue: string): Promise<boolean> {
+    return publish(this.#portOf(node, 3), vhost, queue, CONFIRM_MS)
+  }
+
+  /** Starts a node again that was killed. */
+  async restart(node: string): Promise<void> {
+    const starts = (): number => this.servers.logOf(node).split(STARTED).length
+    const before = starts()
+    this.servers.restart(node)
+    await until(`${node} to start`, PATIENCE_MS, () => starts() > before)
   }
 
   /** Runs one of RabbitMQ's own tools. */
@@ -77,12 +103,15 @@ export class RabbitMq {
   }
 
   get #environment(): NodeJS.ProcessEnv {
-    return { ERL_EPMD_PORT: String(this.#ports.at(-1)), ERL_EPMD_ADDRESS: '127.0.0.1', RABBITMQ_CONF_ENV_FILE: '/dev/null' }
+    return {
+      ERL_EPMD_PORT: String(this.#ports.at(-1)), ERL_EPMD_ADDRESS: '127.0.0.1', RABBITMQ_CONF_ENV_FILE: '/dev/null',
+      ...(CURRENT !== null && { PATH: `${CURRENT}:${process.env['PATH'] ?? ''}` }),
+    }
   }
 
-  /** Management, Prometheus, distribution. */
-  #portOf(node: string, kind: 0 | 1 | 2): number {
-    return this.#ports[3 * NODES.findIndex((each) => each === node) + kind] ?? 0
+  /** Management, Prometheus, distribution, AMQP. */
+  #portOf(node: string, kind: 0 | 1 | 2 | 3): number {
+    return this.#ports[4 * NODES.findIndex((each) => each === node) + kind] ?? 0
   }
 
   async #boot({ settings }: RabbitMqOptions): Promise<void> {
@@ -92,16 +121,18 @@ export class RabbitMq {
     const plugins = servers.file('plugins', '[rabbitmq_management,rabbitmq_prometheus].')
     const start = async (node: string): Promise<void> => {
       const configuration = servers.file(`${node}.conf`, [
-        'listeners.tcp = none', 'management.tcp.ip = 127.0.0.1', `management.tcp.port = ${this.#portOf(node, 0)}`, 'prometheus.tcp.ip = 127.0.0.1', `prometheus.tcp.port = ${this.#portOf(node, 1)}`,
+        `listeners.tcp.1 = ${this.clientAddressOf(node)}`, 'management.tcp.ip = 127.0.0.1', `management.tcp.port = ${this.#portOf(node, 0)}`, 'prometheus.tcp.ip = 127.0.0.1', `prometheus.tcp.port = ${this.#portOf(node, 1)}`,
         'distribution.listener.interface = 127.0.0.1', 'cluster_partition_handling = pause_minority', 'log.console = true',
-        'cluster_formation.peer_discovery_backend = classic_config', `cluster_formation.classic_config.nodes.1 = ${NODES[0]}`, `cluster_formation.classic_config.nodes.2 = ${node}`,
+        'cluster_formation.peer_discovery_backend = classic_config',
+        // A new node of 4.x waits for all that it names, and crashes if it names one twice.
+        ...[...new Set([NODES[0], node])].map((each, at) => `cluster_formation.classic_config.nodes.${at + 1} = ${each}`),
         ...(settings?.(NODES.findIndex((each) => each === node), servers) ?? []), '',
       ].join('\n'))
       servers.start(node, [`${PROGRAMS}/rabbitmq-server`], {
         ...this.#environment, RABBITMQ_NODENAME: node, RABBITMQ_DIST_PORT: String(this.#portOf(node, 2)), RABBITMQ_CONFIG_FILE: configuration, RABBITMQ_ENABLED_PLUGINS_FILE: plugins,
         RABBITMQ_MNESIA_BASE: servers.folder('data'), RABBITMQ_LOG_BASE: servers.folder('logs'), RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: FRUGAL,
       })
-      await until(`${node} to start`, PATIENCE_MS, () => servers.logOf(node).includes('Server startup complete'))
+      await until(`${node} to start`, PATIENCE_MS, () => servers.logOf(node).includes(STARTED))
     }
     await start(NODES[0])
     await Promise.all(NODES.slice(1).map(start))

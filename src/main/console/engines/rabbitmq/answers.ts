@@ -4,17 +4,29 @@ import { MEMBERS_MAX } from '../limits'
 
 export const QUEUES_MAX = 50_000
 /** Names of nodes, virtual hosts and queues. */
-const NAME_CHARACTERS_MAX = 255
+export const NAME_CHARACTERS_MAX = 255
 
-/** Only `overview`, `user`, `exchanges` and `alarms` are answered by the node alone. The others wait for every node, also for one that hangs. */
+/** The group of the metadata store. */
+export const KHEPRI = 'Khepri'
+
 export const PATHS = {
-  overview: '/api/overview?disable_stats=true&columns=node,rabbitmq_version,object_totals',
+  // The node answers these alone, in every version.
   user: '/api/whoami',
   exchanges: '/api/exchanges?disable_stats=true&columns=name&page=1&page_size=1',
-  alarms: '/api/health/checks/local-alarms',
-  nodes: '/api/nodes?columns=name,running,partitions,mem_used,mem_limit,disk_free,disk_free_limit,fd_used,fd_total',
+  alarms: '/api/health/checks/alarms',
+  stoppedVhosts: '/api/health/checks/virtual-hosts',
+  flags: '/api/feature-flags?columns=name,state',
+  // These wait for every node, also for one that hangs.
+  overview: '/api/overview?disable_stats=true&columns=node,rabbitmq_version,cluster_name,object_totals',
+  nodes: '/api/nodes?columns=name,running,being_drained,partitions,mem_used,mem_limit,disk_free,disk_free_limit,fd_used,fd_total,proc_used,connection_created_details.rate',
   listeners: '/api/overview?columns=listeners',
-  queues: '/api/queues?disable_stats=true&columns=name,vhost,type,leader,members,online',
+  vhosts: '/api/vhosts?disable_stats=true&columns=name,cluster_state',
+  queues: '/api/queues?disable_stats=true&columns=name,vhost,type,state,node,leader,members,online,durable,exclusive,auto_delete,slave_nodes,synchronised_slave_nodes'
+    + ',policy,effective_policy_definition,arguments.x-overflow,arguments.x-max-length,arguments.x-max-length-bytes',
+  statistics: '/api/queues?columns=name,vhost,members,online,effective_policy_definition,messages_ready,message_bytes_ready',
+  critical: '/api/health/checks/node-is-quorum-critical',
+  /** Followed by VHOST/QUEUE/status. */
+  status: '/api/queues/quorum/',
   /** At the Prometheus port. */
   gauges: '/metrics/detailed?family=ra_metrics&family=queue_coarse_metrics',
 } as const
@@ -24,51 +36,89 @@ const nodeName = v.pipe(name, v.nonEmpty())
 const fewOf = <Item extends v.GenericSchema>(item: Item, countMax = MEMBERS_MAX) => v.pipe(v.array(item), v.maxLength(countMax))
 /** A node that is down, or has just started, tells no figures or words in their place. */
 const figure = v.fallback(v.optional(v.pipe(v.union([v.number(), v.bigint()]), v.toNumber(), v.finite(), v.minValue(0))), undefined)
+const flag = v.fallback(v.optional(v.boolean(), false), false)
+const word = v.fallback(v.optional(name), undefined)
+const nodeOrNone = v.pipe(v.nullish(name, ''), v.transform((each) => each || null))
+/** Some versions write an empty list as ''. */
+const nodeNames = v.fallback(v.optional(fewOf(nodeName), []), [])
+/** Undefined if the page does not have it. An empty one may be written as a list. */
+const definition = v.fallback(v.optional(v.object({ overflow: word, 'max-length': figure, 'max-length-bytes': figure })), {})
 
 const node = v.object({
-  name: nodeName, running: v.boolean(), partitions: v.optional(fewOf(name), []),
-  mem_used: figure, mem_limit: figure, disk_free: figure, disk_free_limit: figure, fd_used: figure, fd_total: figure,
+  name: nodeName, running: v.boolean(), being_drained: flag, partitions: v.optional(fewOf(name), []),
+  mem_used: figure, mem_limit: figure, disk_free: figure, disk_free_limit: figure, fd_used: figure, fd_total: figure, proc_used: figure,
+  connection_created_details: v.fallback(v.object({ rate: figure }), {}),
 })
 const listener = v.object({
   node: nodeName, protocol: name, port: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(65_535)),
-  socket_opts: v.fallback(v.object({ ip: v.optional(name) }), {}),
+  ip_address: word, socket_opts: v.fallback(v.object({ ip: v.optional(name) }), {}),
 })
 const queue = v.object({
-  name, vhost: name, type: v.nullish(name), leader: v.pipe(v.nullish(name, ''), v.transform((leader) => leader || null)),
-  members: v.nullish(fewOf(nodeName), []), online: v.nullish(fewOf(name), []),
+  name, vhost: name, type: v.nullish(name), state: word, node: nodeOrNone, leader: nodeOrNone, members: v.nullish(fewOf(nodeName), []), online: v.nullish(fewOf(name), []),
+  durable: flag, exclusive: flag, auto_delete: flag, slave_nodes: nodeNames, synchronised_slave_nodes: nodeNames, policy: word, effective_policy_definition: definition,
+  arguments: v.fallback(v.optional(v.object({ 'x-overflow': word, 'x-max-length': figure, 'x-max-length-bytes': figure }), {}), {}),
+})
+const statistics = v.object({
+  name, vhost: name, members: nodeNames, online: nodeNames, effective_policy_definition: definition, messages_ready: figure, message_bytes_ready: figure,
 })
 
 export const SCHEMAS = {
-  overview: v.object({ node: v.optional(nodeName), rabbitmq_version: name, object_totals: v.fallback(v.object({ queues: figure }), {}) }),
+  overview: v.object({ node: v.optional(nodeName), rabbitmq_version: name, cluster_name: word, object_totals: v.fallback(v.object({ queues: figure }), {}) }),
   /** Before 3.9 the tags are one text. */
   user: v.object({ tags: v.union([v.array(v.string()), v.pipe(v.string(), v.transform((tags) => tags.split(',')))]) }),
   exchanges: v.object({ total_count: v.number() }),
-  alarms: v.object({ alarms: v.optional(fewOf(v.object({ resource: name })), []) }),
+  alarms: v.object({ alarms: v.optional(fewOf(v.object({ resource: name, node: word }), 4 * MEMBERS_MAX), []) }),
+  stoppedVhosts: v.object({ 'virtual-hosts': v.optional(v.array(name), []) }),
+  vhosts: v.array(v.object({ name, cluster_state: v.optional(v.record(name, name), {}) })),
+  flags: v.array(v.object({ name, state: name })),
   nodes: fewOf(node),
   listeners: v.object({ listeners: v.optional(fewOf(listener, 32 * MEMBERS_MAX), []) }),
   queues: v.array(queue),
+  statistics: v.array(statistics),
+  critical: v.object({ queues: v.optional(v.array(v.object({ name, virtual_host: name })), []) }),
+  status: fewOf(v.object({ 'Node Name': nodeName, 'Raft State': word, Membership: word })),
 } as const
 
 export type Told<Page extends keyof typeof SCHEMAS> = v.InferOutput<(typeof SCHEMAS)[Page]>
 export type Node = Told<'nodes'>[number]
 export type Listener = Told<'listeners'>['listeners'][number]
 
-export type Queue = Told<'queues'>[number] & { readonly groupId: string }
+export type Listed = Told<'queues'>[number]
+export type Statistics = Told<'statistics'>[number]
+
+/** A classic queue has its node as `leader`, and its mirrors as further members. */
+export type Queue = Listed & { readonly groupId: string }
+
+/** Virtual hosts and queues may have any character in their names. */
+export const keyOf = ({ vhost, name }: Pick<Listed, 'vhost' | 'name'>): string => `${vhost.length} ${vhost}${name}`
 
 export interface QueueList {
-  readonly quorum: readonly Queue[]
-  /** Quorum queues beyond the limit. */
+  readonly watched: readonly Queue[]
+  /** Queues beyond the limit. */
   readonly leftOut: number
-  /** Of all types. */
+  /** Also those that are not watched. */
   readonly count: number
 }
 
+const isReplicated = ({ type }: Listed): boolean => type === 'quorum' || type === 'stream'
+
+/** Other classic queues end with their connection or node, and their clients declare them again. */
+const isLasting = (queue: Listed): boolean => queue.durable && !queue.exclusive && (!queue.auto_delete || queue.state === 'down')
+
+/** Before 3.13 the list has only the leader of a stream. */
+function withMembers(queue: Listed): Listed {
+  if (queue.type === 'quorum' || queue.members.length > 0 || queue.node === null) return queue
+  const members = [queue.node, ...(queue.state === 'down' ? [] : queue.slave_nodes)]
+  return { ...queue, leader: queue.node, members, online: queue.state === 'down' ? [] : members }
+}
+
 export function queueListOf(all: Told<'queues'>): QueueList {
-  const quorum = all.filter(({ type }) => type === 'quorum')
-  const taken = new Set<string>()
+  const wanted = [...all.filter(isReplicated), ...all.filter((queue) => queue.type === 'classic' && isLasting(queue))]
+    .map(withMembers).filter(({ members }) => members.length > 0)
+  const taken = new Set<string>([KHEPRI])
   return {
-    count: all.length, leftOut: Math.max(0, quorum.length - QUEUES_MAX),
-    quorum: quorum.slice(0, QUEUES_MAX).map((each) => {
+    count: all.length, leftOut: Math.max(0, wanted.length - QUEUES_MAX),
+    watched: wanted.slice(0, QUEUES_MAX).map((each) => {
       const usual = each.vhost === '/' ? each.name : `${each.vhost}/${each.name}`
       // Both kinds of names may hold a slash.
       const groupId = taken.has(usual) ? `${each.name} (${each.vhost})` : usual
@@ -77,45 +127,3 @@ export function queueListOf(all: Told<'queues'>): QueueList {
     }),
   }
 }
-
-/** What the member of one queue on this node last wrote down of itself. */
-export interface Gauges {
-  term?: bigint
-  committed?: bigint
-  applied?: bigint
-  written?: bigint
-  /** Only a node that leads the queue counts its messages. It may go on showing them for a while after that. */
-  messages?: bigint
-}
-
-export interface GaugePage {
-  readonly node: string | null
-  /** Unlike the name of the cluster, it is the same on all nodes and never changes. */
-  readonly clusterId: string | null
-  /** By the text of the labels. */
-  readonly byLabels: ReadonlyMap<string, Gauges>
-}
-
-const GAUGES: Readonly<Record<string, keyof Gauges>> = {
-  raft_term_total: 'term', raft_log_commit_index: 'committed', raft_log_last_applied_index: 'applied', raft_log_last_written_index: 'written', queue_messages: 'messages',
-}
-/** RabbitMQ 3.10 does not escape quotes in labels, so no parser of the format can read these lines. The labels are compared as text. */
-const GAUGE_LINE = new RegExp(`^rabbitmq_detailed_(${Object.keys(GAUGES).join('|')})\\{(.{1,1100})\\} (\\d{1,20})$`, 'gm')
-
-export function gaugePageOf(text: string): GaugePage {
-  const byLabels = new Map<string, Gauges>()
-  for (const [, metric = '', labels = '', digits = ''] of text.matchAll(GAUGE_LINE)) {
-    const [gauges, field] = [byLabels.get(labels), GAUGES[metric]]
-    if (field === undefined) continue
-    if (gauges !== undefined) gauges[field] = BigInt(digits)
-    else if (byLabels.size < 4 * QUEUES_MAX) byLabels.set(labels, { [field]: BigInt(digits) })
-  }
-  const identity = /^rabbitmq_identity_info\{.{0,2000}/m.exec(text)?.[0] ?? ''
-  const label = (key: string): string | null => new RegExp(`[{,]${key}="([^"]{1,${NAME_CHARACTERS_MAX}})"`).exec(identity)?.[1] ?? null
-  return { node: label('rabbitmq_node'), clusterId: label('rabbitmq_cluster_permanent_id'), byLabels }
-}
-
-const escaped = (text: string): string => text.replace(/["\\]/g, '\\$&')
-
-export const gaugesOf = ({ byLabels }: GaugePage, of: Queue): Gauges | undefined =>
-  byLabels.get(`vhost="${of.vhost}",queue="${of.name}"`) ?? byLabels.get(`vhost="${escaped(of.vhost)}",queue="${escaped(of.name)}"`)

@@ -8,10 +8,13 @@ import { RABBITMQ } from './description'
 
 /** Pages that wait for a hung node come once the others have given it up, which takes up to 75 s by default. */
 const PAGE_TIMEOUT_MS = 120_000
-/** Of the list of queues and of the gauges. */
+/** Of the lists of queues and of the gauges. */
 export const LARGE_PAGE_BYTES_MAX = 64 * 1024 * 1024
 /** The first version with health checks over HTTP. */
 const OLDEST = '3.8.10'
+const LARGE_PAGES: readonly string[] = ['queues', 'statistics', 'critical']
+
+export const isAtLeast = (version: string, least: string): boolean => version.localeCompare(least, 'en', { numeric: true }) >= 0
 
 export class Api {
   readonly #line: Line
@@ -22,27 +25,32 @@ export class Api {
     this.#line = line
   }
 
-  async get<Name extends keyof typeof SCHEMAS>(name: Name): Promise<Page & { readonly told: Told<Name> }> {
-    const reader = this.#readers.get(name) ?? this.#line.pages({ auth: this.#line.access.auth, ...(name === 'queues' && { bytesMax: LARGE_PAGE_BYTES_MAX }) })
+  async get<Name extends keyof typeof SCHEMAS>(name: Name, rest = ''): Promise<Page & { readonly told: Told<Name> }> {
+    const reader = this.#readers.get(name) ?? this.#line.pages({ auth: this.#line.access.auth, ...(LARGE_PAGES.includes(name) && { bytesMax: LARGE_PAGE_BYTES_MAX }) })
     this.#readers.set(name, reader)
-    const page = await reader.get(PATHS[name], PAGE_TIMEOUT_MS).catch((error: unknown) => {
+    const page = await reader.get(PATHS[name] + rest, PAGE_TIMEOUT_MS).catch((error: unknown) => {
       if ((error as NodeJS.ErrnoException).code !== 'ECONNREFUSED') throw error
-      const { hint, ...rest } = refused(this.#line.endpoint)
-      throw new TroubleError({ ...rest, hint: `${hint} With pause_minority, a node that lacks a majority closes this port too.` })
+      const { hint, ...refusal } = refused(this.#line.endpoint)
+      throw new TroubleError({ ...refusal, hint: `${hint} A node also closes this port in maintenance mode, and before 4.3 when pause_minority pauses it.` })
     })
     // A health check that fails answers 503.
-    if (page.status === 200 || (name === 'alarms' && page.status === 503)) return { ...page, told: fitted(SCHEMAS[name], jsonOf(page.text)) }
+    if (page.status === 200 || (PATHS[name].startsWith('/api/health/') && page.status === 503)) return { ...page, told: fitted(SCHEMAS[name], jsonOf(page.text)) }
     throw page.status >= 500 ? new Error(`status ${page.status} for the ${name}`) : new TroubleError(this.#refusalOf(page))
   }
 
-  /** Throws unless this user can watch this version. A user without permissions would get an empty list of queues, and no error. */
-  async admit({ rabbitmq_version: version, object_totals: { queues = 0 } }: Told<'overview'>): Promise<void> {
-    const { endpoint } = this.#line
-    if (version.localeCompare(OLDEST, 'en', { numeric: true }) < 0) throw new TroubleError(tooOld(endpoint, RABBITMQ, version, OLDEST))
-    const [user, exchanges] = await Promise.all([this.get('user'), queues > 0 ? this.get('exchanges') : null])
-    if (!user.told.tags.some((tag) => tag === 'monitoring' || tag === 'administrator')) throw new TroubleError(this.#lacksTag())
+  /** Throws if the version is too old. */
+  async overview(): Promise<Told<'overview'>> {
+    const { told } = await this.get('overview')
+    if (!isAtLeast(told.rabbitmq_version, OLDEST)) throw new TroubleError(tooOld(this.#line.endpoint, RABBITMQ, told.rabbitmq_version, OLDEST))
+    return told
+  }
+
+  /** Throws unless this user can watch. A user without permissions would get an empty list of queues, and no error. */
+  async admit({ tags }: Told<'user'>): Promise<void> {
+    if (!tags.some((tag) => tag === 'monitoring' || tag === 'administrator')) throw new TroubleError(this.#lacksTag())
     // Every virtual host has exchanges.
-    if (exchanges?.told.total_count === 0) throw new TroubleError(noRights(endpoint, 'a permission in any virtual host', `rabbitmqctl set_permissions -p / ${this.#user} '^$' '^$' '^$'`))
+    if ((await this.get('exchanges')).told.total_count > 0 || !(await this.overview()).object_totals.queues) return
+    throw new TroubleError(noRights(this.#line.endpoint, 'a permission in any virtual host', `rabbitmqctl set_permissions -p / ${this.#user} '^$' '^$' '^$'`))
   }
 
   /** As a shell takes it. */

@@ -4,7 +4,8 @@ import { expect, test } from 'vitest'
 import { silentObservation, type NodeObservation, type Reachability } from '../../../../core/observation'
 import { derive } from '../../../../core/observe'
 import { saidWith } from '../said'
-import { gaugePageOf, queueListOf, QUEUES_MAX, SCHEMAS } from './answers'
+import { queueListOf, QUEUES_MAX, SCHEMAS } from './answers'
+import { gaugePageOf } from './gauges'
 import { QueueGroups } from './queues'
 import { gauges, node, ODD, queues, quorumQueue, RB1, RB2, RB3 } from './recorded.fixture'
 
@@ -25,7 +26,7 @@ function nodeCalled(self: string) {
   return (nowMs: number, pages: Pages): NodeObservation => ({ ...about(self), ...saidWith({ rttMs: 1, version: '3.10.8', groups: kept.after({
     self, nowMs, isListOld: pages.isListOld ?? false, list: { value: queueListOf(v.parse(SCHEMAS.queues, pages.list)), askedAtMs: pages.listedAtMs ?? nowMs },
     gauges: pages.gauges === undefined ? null : { value: gaugePageOf(pages.gauges), askedAtMs: nowMs }, nodes: v.parse(SCHEMAS.nodes, [RB1, RB2, RB3].map((name) => node(name, name !== pages.down))),
-  }) }) })
+  }).groups }) })
 }
 
 const well = (name: string, index: number | bigint = 2): Pages => ({ list: queues(RB1), gauges: gauges(name, 1, index, name === RB1) })
@@ -117,6 +118,6 @@ test('without quorum queues the nodes form a group', () => {
 
 test('the list is bounded, and names that would be the same are told apart', () => {
   const one = { ...quorumQueue('/', 'shop/a', RB1, []), online: [] }
-  const list = queueListOf([one, { ...one, vhost: 'shop', name: 'a' }, ...Array.from({ length: QUEUES_MAX }, (_each, at) => ({ ...one, name: String(at) }))])
-  expect([list.quorum.length, list.leftOut, list.quorum[0]?.groupId, list.quorum[1]?.groupId]).toEqual([QUEUES_MAX, 2, 'shop/a', 'a (shop)'])
+  const list = queueListOf(v.parse(SCHEMAS.queues, [one, { ...one, vhost: 'shop', name: 'a' }, ...Array.from({ length: QUEUES_MAX }, (_each, at) => ({ ...one, name: String(at) }))]))
+  expect([list.watched.length, list.leftOut, list.watched[0]?.groupId, list.watched[1]?.groupId]).toEqual([QUEUES_MAX, 2, 'shop/a', 'a (shop)'])
 })

@@ -23,6 +23,7 @@ async function second(changed: Pages = {}, clockAheadMs = 0) {
   const { port } = server.address() as AddressInfo
   const pages: Pages = {
     overview: [200, overview(RB2)], user: [200, { name: 'quorate', tags: ['monitoring'] }], exchanges: [200, { total_count: 14 }], alarms: [200, { status: 'ok' }],
+    stoppedVhosts: [200, { status: 'ok' }],
     nodes: [200, [node(RB1), node(RB2), node(RB3)]], queues: [200, queues(RB1)], gauges: [200, gauges(RB2, 1, 2, false)],
     listeners: [200, { listeners: [listener(RB1, 'clustering', 1), listener(RB1, 'http', 2), listener(RB2, 'http', port), listener(RB3, 'http', 3), listener(RB2, 'http/prometheus', port)] }], ...changed,
   }
@@ -71,8 +72,8 @@ test('a list that cannot be read is told, and the node still answers', async () 
 })
 
 test.each<[Pages, string, string]>([
-  [{ overview: [401, { error: 'not_authorized', reason: 'Login failed' }] }, 'auth-failed', 'Check both'],
-  [{ overview: [401, { error: 'not_authorised', reason: 'Not management user' }] }, 'no-rights', 'set_user_tags quorate monitoring'],
+  [{ user: [401, { error: 'not_authorized', reason: 'Login failed' }] }, 'auth-failed', 'Check both'],
+  [{ user: [401, { error: 'not_authorised', reason: 'Not management user' }] }, 'no-rights', 'set_user_tags quorate monitoring'],
   [{ user: [200, { name: 'quorate', tags: ['management'] }] }, 'no-rights', 'set_user_tags quorate monitoring'],
   [{ exchanges: [200, { total_count: 0 }] }, 'no-rights', "set_permissions -p / quorate '^$' '^$' '^$'"],
   [{ overview: [200, overview(RB2, '3.7.28')] }, 'too-old', '3.8.10 and later'],
