@@ -14,6 +14,22 @@ export interface IncidentPart {
   readonly sentence: Sentence
   /** Of the kind `alert`: which one. */
   readonly alertId?: string
+  /** Left out unless it happened in a dependent cluster. */
+  readonly clusterId?: string
+}
+
+/** Whether one failover lost writes: the last seen position of the former primary, against the fork point of the new one. */
+export interface LostWrites {
+  readonly groupId: string
+  readonly formerPrimaryId: string | null
+  readonly newPrimaryId: string
+  /** `none-known`: nothing that the console saw is missing. What the former primary wrote after that may be. */
+  readonly verdict: 'lost' | 'none-known' | 'unknown'
+  /** These three are null if the verdict is `unknown`. Bytes are of the log; entries are transactions. */
+  readonly atLeast: number | null
+  readonly unit: 'bytes' | 'entries' | null
+  /** How long before its failure the former primary was last seen. */
+  readonly seenBeforeMs: number | null
 }
 
 export interface IncidentCost {
@@ -21,7 +37,7 @@ export interface IncidentCost {
   readonly leaderlessMs: number
   /** Null if somebody leads now. */
   readonly leaderlessSinceMs: number | null
-  /** The cluster elects nobody, or its primary stayed: the two times above are times without writes. */
+  /** The cluster elects nobody, or its primary stayed or refused writes: the two times above are times without writes. */
   readonly hasNoElections?: true
   /** The member that leads is called the primary. */
   readonly hasPrimary?: true
@@ -56,7 +72,16 @@ export interface Incident {
   readonly counts: Readonly<Record<IncidentPartKind, number>>
   /** Silences match all of it: it is in no count and notifies nobody. */
   readonly isSilenced: boolean
+  /** One for each failover of a primary. */
+  readonly lostWrites?: readonly LostWrites[]
+  /** The clusters that suffered because they depend on this one. Their alerts and parts are among those above. */
+  readonly dependents?: readonly (Pick<IncidentCost, 'leaderlessMs' | 'leaderlessSinceMs'> & Pick<Incident, 'clusterId' | 'lostWrites'>)[]
+  /** Only in the stream: it has turned out to be part of the incident of this id, and is no longer one of its own. */
+  readonly partOf?: string
 }
+
+/** The clusters for which an incident is shown. */
+export const clustersOf = ({ clusterId, dependents = [] }: Incident): string[] => [clusterId, ...dependents.map((each) => each.clusterId)]
 
 /** An incident needs somebody (`critical`), or one that did is over. In the user's language. */
 export interface IncidentNotification {

@@ -4,8 +4,9 @@ import type { RecordedEvent } from '../../contract/history'
 import type { Operation } from '../../contract/operations'
 import type { Fault, SandboxNode } from '../../contract/sandbox'
 import type { Losses } from '../../contract/shards'
-import type { ClusterEvent } from '../../core/observe'
+import type { ClusterDerivation, ClusterEvent } from '../../core/observe'
 import { CONFIGURATION_GROUP } from '../../core/shards'
+import type { CompletedSwitchover } from './incidents'
 
 export type NewEvent = Omit<RecordedEvent, 'id'>
 type Parameters = RecordedEvent['sentence']['parameters']
@@ -25,7 +26,18 @@ export function consoleEvent(kind: string, key: ConsoleSentenceKey, about: About
   return { atMs, clusterId, nodeId, kind, severity, sentence: { key, parameters } }
 }
 
+/** What any switchover brings about. */
+const OF_SWITCHOVER: readonly ClusterEvent['kind'][] = ['leader-lost', 'no-leader', 'quorum-lost', 'disagreement', 'groups-changed']
+
 export const recordedEvent = (event: ClusterEvent): NewEvent => ({ ...event, nodeId: event.nodeId ?? null })
+
+export const plannedEvent = (event: ClusterEvent): NewEvent => recordedEvent(OF_SWITCHOVER.includes(event.kind) ? { ...event, severity: 'info' } : event)
+
+export function switchoverEvent({ fromIds, toIds, tookMs }: CompletedSwitchover, { clusterId, atMs, topology }: ClusterDerivation): NewEvent {
+  const names = (ids: readonly string[]): string => ids.map((id) => topology.nodes.find((node) => node.id === id)?.name ?? id).join(', ')
+  const about = { atMs, clusterId, ...(toIds[0] !== undefined && { nodeId: toIds[0] }) }
+  return consoleEvent('switchover', tookMs > 0 ? 'event.switchover.took' : 'event.switchover', about, { from: names(fromIds), to: names(toIds), forMs: Math.round(tookMs) })
+}
 
 export function faultEvent(fault: Fault, about: About): NewEvent {
   if (fault.kind === 'partition') {

@@ -15,10 +15,10 @@ import { isUnknown, type ClusterMoment, type Measured } from '../../core/observa
 import { derive, samplesOfLag, withHostIssues, type HostWord, type Sample, type Sentence } from '../../core/observe'
 import type { Handlers } from '../../wire/handlers'
 import { Backfill, type BackfillOptions } from './backfill'
-import { consoleEvent, recordedEvent, type NewEvent } from './events'
+import { consoleEvent, plannedEvent, recordedEvent, switchoverEvent, type NewEvent } from './events'
 import { Health, Receivers, type AlertPersistence, type AlertTransition, type KeptList } from './health'
 import { groupsWithFigures, historyHandlers, openHistory, type History } from './history'
-import { Incidents, startingIn, type Scene } from './incidents'
+import { Incidents, startingIn, Switchovers, type Scene } from './incidents'
 import type { Settled } from './live'
 import { inWords, notificationText } from './words'
 import type { ConsoleOptions } from './options'
@@ -61,6 +61,7 @@ export class Recorder {
   private readonly backfill: Backfill | null
   /** The latest of each cluster. */
   private readonly sentences = new Map<string, Sentence>()
+  private readonly switchovers = new Map<string, Switchovers>()
   private readonly browsers = new Set<{ push(notification: IncidentNotification): void }>()
   private noticeIds: readonly string[] = []
 
@@ -72,7 +73,7 @@ export class Recorder {
       alerts: this.history?.alerts ?? NOT_KEPT,
       kept: given.kept,
       isKnown: (clusterId) => given.cluster(clusterId) !== null,
-      engineRules: (clusterId) => ENGINES.flatMap(({ id, rules }) => (clusterId === null || this.describe(clusterId)?.kind === id ? rules : [])),
+      engineRules: (clusterId) => [...new Set(ENGINES.flatMap(({ id, rules }) => (clusterId === null || this.describe(clusterId)?.kind === id ? rules : [])))],
       nowMs: given.options.nowMs,
       isPaused: (clusterId) => given.cluster(clusterId)?.paused ?? true,
       onTransition: (alert, kind) => this.event(alertEvent(alert, kind, given.options.nowMs())),
@@ -109,16 +110,20 @@ export class Recorder {
     }
     this.history?.recordExpected(clusterId, moment.atMs, moment.expected)
     if (observations.length > 0) this.history?.recordSamples(clusterId, samplesOfLag(derivation))
+    const switchovers = this.switchovers.get(clusterId) ?? new Switchovers()
+    this.switchovers.set(clusterId, switchovers)
+    const completed = derivation.state === 'behind' ? null : switchovers.step(moment, derivation)
     // That members of a cluster go down while it is stopped on purpose is no news.
-    if (!this.given.cluster(clusterId)?.paused) this.history?.recordEvents(events.map(recordedEvent))
+    if (!this.given.cluster(clusterId)?.paused) this.history?.recordEvents(events.map(switchovers.phase === 'on-time' ? plannedEvent : recordedEvent))
+    if (completed !== null) this.event(switchoverEvent(completed, derivation))
     // A console that is behind knows nothing new: no alert begins or ends by that.
     if (derivation.state === 'behind') return
     const withHosts = { ...derivation, issues: withHostIssues(derivation.issues, moment, this.given.hosts(clusterId), this.given.thresholds(clusterId)) }
     const lab = this.given.lab(clusterId)
-    if (lab !== null && isUnderWay(lab.operation)) this.given.onPlanned(clusterId)
+    if (completed !== null || (lab !== null && isUnderWay(lab.operation))) this.given.onPlanned(clusterId)
     this.sentences.set(clusterId, derivation.sentence)
-    this.health.observe(withHosts, startingIn(lab))
-    this.incidents.observe({ moment, derivation: withHosts, events, alerts: this.health.open(clusterId), lab })
+    this.health.observe({ ...withHosts, issues: switchovers.unexcused(withHosts.issues, () => this.health.open(clusterId)) }, startingIn(lab))
+    this.incidents.observe({ moment, derivation: withHosts, events, alerts: this.health.open(clusterId), lab, switchover: switchovers.phase })
   }
 
   /** A recorded moment with all of its groups. */
@@ -151,13 +156,15 @@ export class Recorder {
       this.event(consoleEvent('operation-cluster-detached', 'event.cluster-detached', { atMs, clusterId }, { cluster: this.describe(clusterId)?.name ?? clusterId }))
     })
     this.sentences.delete(clusterId)
+    this.switchovers.delete(clusterId)
     this.history?.breakOff(clusterId)
   }
 
   /** Removes everything recorded of a cluster. */
   forget(clusterId: string): void {
     this.health.forget(clusterId)
-    this.incidents.forget(clusterId)
+    this.incidents.forget(clusterId, this.given.options.nowMs())
+    this.switchovers.delete(clusterId)
     this.receivers.forget(clusterId)
     this.sentences.delete(clusterId)
     this.backfill?.forget(clusterId)
@@ -225,6 +232,7 @@ export class Recorder {
         const extent = history?.extent(clusterId)
         return extent?.ok === true ? extent.value.toMs : null
       },
+      nameOf: (clusterId) => this.describe(clusterId)?.name,
       isSilenced: (clusterId, nodeId) => health.isSilenced(clusterId, nodeId, null),
       notifies: (clusterId, code) => health.rule(clusterId, code)?.notify === true,
       notify: (incident, sentences) => this.notify(incident, sentences),

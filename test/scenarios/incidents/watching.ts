@@ -24,10 +24,13 @@ export class Watching {
   lab: Scene['lab'] = null
   recorder: Recorder
   live: Live
+  /** The id of the engine whose rules hold. */
+  private readonly kind: string
   private readonly clusterId: string
   private readonly expected: readonly ExpectedMember[]
 
-  constructor(clusterId: string, expected: readonly ExpectedMember[], fromMs: number) {
+  constructor(clusterId: string, expected: readonly ExpectedMember[], fromMs: number, kind = 'sandbox') {
+    this.kind = kind
     vi.useFakeTimers({ now: fromMs })
     this.clusterId = clusterId
     this.expected = expected
@@ -47,8 +50,8 @@ export class Watching {
   }
 
   /** Oldest first. */
-  incidents(): Incident[] {
-    return this.recorder.incidents.list({ clusterId: null, fromMs: 0, toMs: null, limit: 100 }).reverse()
+  incidents(clusterId: string | null = null): Incident[] {
+    return this.recorder.incidents.list({ clusterId, fromMs: 0, toMs: null, limit: 100 }).reverse()
   }
 
   private stop(): void {
@@ -61,7 +64,7 @@ export class Watching {
     const recorder = new Recorder({
       directory, notices: createNotices(nowMs, quiet), settings: () => SETTINGS_DEFAULTS, thresholds: () => DEFAULT_THRESHOLDS, members: () => [], hosts: () => [],
       kept: () => ({ isNew: true, get: () => [], set: () => ok(null) }), lab: () => this.lab, onPlanned: (id) => this.live.planned(id),
-      cluster: (id) => ({ id, name: 'orders', kind: 'sandbox', isManaged: true, engine: 'Raft', critical: false, group: null, createdAtMs: 0, paused: this.lab?.phase === 'stopped' }),
+      cluster: (id) => ({ id, name: id === this.clusterId ? 'orders' : id, kind: this.kind, isManaged: true, engine: 'Raft', critical: false, group: null, createdAtMs: 0, paused: this.lab?.phase === 'stopped' }),
       options: {
         dataDirectory: directory, version: '0', transport: 'loopback', forkAgent: () => Promise.resolve(fail('start-failed', '')), programs: '', secrets: MEMORY_ONLY,
         nativeBinding: null, firstCluster: false, log: { info: quiet, warn: quiet, error: quiet }, nowMs, notify: (each) => void this.notified.push(each),

@@ -87,6 +87,7 @@ export class History {
   readonly incidents = {
     open: () => this.readOr([], (stores) => stores.incidents.open()),
     list: (query: IncidentQuery) => this.readOr([], (stores) => stores.incidents.list(query)),
+    get: (id: string) => this.readOr(undefined, (stores) => stores.incidents.get(id)),
     save: (kept: KeptIncident) => this.keeper.durably((stores) => stores.incidents.save(kept)),
   }
 

@@ -25,6 +25,10 @@ export class IncidentStore {
        ORDER BY since_ms DESC LIMIT @limit`, query)
   }
 
+  get(id: string): unknown {
+    return this.select('id = @id', { id })[0]
+  }
+
   save(kept: KeptIncident): void {
     this.db.prepare('INSERT OR REPLACE INTO incident (id, cluster_id, since_ms, until_ms, state) VALUES (?, ?, ?, ?, ?)')
       .run(kept.id, kept.clusterId, kept.sinceMs, kept.untilMs, JSON.stringify(kept))

@@ -2,17 +2,20 @@
  * The incidents of one cluster. Time comes with each step, so a recording plays as it did live.
  *
  * Each sign goes to the incident that it belongs to, or opens a draft. A draft becomes an incident once one of its signs is sure; until then it gathers
- * what shows with it, so that the cause stands first although an effect may be noticed earlier. An incident ends when it has no sign left.
+ * what shows with it, so that the cause stands first although an effect may be noticed earlier. An incident ends when it has no sign left
+ * that holds it open.
  */
 import type { IncidentPartKind } from '../../../contract/incidents'
 import type { LoadSample } from '../../../contract/load'
 import { isUnderWay } from '../../../contract/operations'
 import { groupsListed, leaderOf, OF_WRITERS, type ClusterEvent } from '../../../core/observe'
-import { disturbs, hasCause, holderOf, isAbout, SHARED, type Holder } from './belonging'
-import { addPart, draftOf, note, words, type Case } from './case'
+import { disturbs, hasCause, holderOf, isAbout, isBlind, SHARED, type Holder } from './belonging'
+import { addOutcome, addPart, draftOf, note, words, type Case } from './case'
+import { Failovers, lossOf, type Failover } from './failovers'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { outcomeOf, Reigns, writersIn } from './reigns'
-import { headOf, isCause, PARTITION, rankOf, signsOf, startingIn, widened, type Scene, type Sign } from './signs'
+import { endOutage, endVacancy, noteBlindness, noteRefusal } from './outages'
+import { headOf, isCause, isWarning, PARTITION, rankOf, signsOf, startingIn, stopsWrites, unobservedIn, widened, type Scene, type Sign } from './signs'
 
 const PART_OF: Partial<Record<ClusterEvent['kind'], IncidentPartKind>> = { 'node-down': 'member', 'node-up': 'member', 'leader-elected': 'election', 'link-down': 'link', 'link-up': 'link' }
 
@@ -28,6 +31,9 @@ export class Book {
   holders: Holder[]
   private readonly clusterId: string
   private readonly reigns = new Reigns()
+  private readonly failovers = new Failovers()
+  /** The incident in which a leader last took over. */
+  private takeover: { readonly kept: Case; readonly leaderId: string | null; readonly atMs: number } | null = null
   private lastStepMs: number | null
   private isResumed: boolean
   private settledAtMs = 0
@@ -72,10 +78,12 @@ export class Book {
     else {
       // What follows from a planned change is expected. A member that fails meanwhile is not.
       for (const sign of signsOf(scene)) this.place(isPlanned && sign.alert && ['effect', 'network'].includes(sign.family) ? { ...sign, isSure: false } : sign, scene)
-      this.followLeader(scene, isPlanned)
+      this.followLeader(scene, isPlanned || scene.switchover === 'on-time')
       for (const event of scene.events) this.fold(event)
     }
     for (const holder of this.open()) this.weigh(holder, scene, previousMs)
+    this.failovers.step(scene)
+    for (const failover of this.failovers.recent) this.noteLoss(failover, scene)
     this.judgeNeed(scene)
   }
 
@@ -83,7 +91,7 @@ export class Book {
   detach(atMs: number): Case[] {
     const open = this.open().flatMap(({ kept }) => (kept.isDraft ? [] : [kept]))
     for (const kept of open) {
-      endVacancy(kept, atMs)
+      endOutage(kept, atMs)
       if (kept.wellSinceMs === null) kept.isDetached = true
       kept.untilMs = Math.max(kept.sinceMs, kept.wellSinceMs ?? atMs)
     }
@@ -105,7 +113,9 @@ export class Book {
     this.needy = null
     this.settledAtMs = atMs + LIMITS.settleMs
     for (const { kept } of this.open()) {
-      endVacancy(kept, lastStepMs)
+      endOutage(kept, lastStepMs)
+      if (kept.graveAtMs !== undefined) kept.graveAtMs += forMs
+      else kept.graveAtMs = atMs
       kept.unseenMs += forMs
       addPart(kept, { atMs: lastStepMs, kind: 'unseen', sentence: words('incident.unseen', { forMs }) })
     }
@@ -148,25 +158,45 @@ export class Book {
     const { atMs } = scene.derivation
     const sign = this.reigns.step(scene, isPlanned)
     const { vacancy } = this.reigns
+    if (scene.derivation.state === 'unknown') for (const { kept } of this.open()) endVacancy(kept, atMs)
     if (sign === null || vacancy === null) return
     const holder = this.place(sign, scene)
     if (holder === undefined) return this.reigns.forget()
     const { kept } = holder
     for (const other of this.holders) other.kept.cost.leaderlessSinceMs = null
     // Of a fault of the Lab the very moment is known, unless the next leader was heard of first.
-    const isStruck = kept.outcome === null && kept.faultIds.length > 0 && isAbout(holder, [vacancy.from?.leaderId ?? '']) && vacancy.sinceMs - kept.struckAtMs <= LIMITS.aftermathMs
+    const isStruck = kept.outcome === null && kept.cost.leaderlessMs === 0 && !vacancy.isPartlySeen && kept.faultIds.length > 0 && isAbout(holder, [vacancy.from?.leaderId ?? '']) && vacancy.sinceMs - kept.struckAtMs <= LIMITS.aftermathMs
     const sinceMs = isStruck && kept.struckAtMs < (vacancy.filled?.atMs ?? Infinity) ? Math.min(kept.struckAtMs, vacancy.sinceMs) : vacancy.missedSinceMs
+    if (scene.switchover === 'overdue') kept.isOverdue = true
     if (vacancy.filled === null) return void (kept.cost.leaderlessSinceMs = sinceMs)
     if (note(kept.keys, `${sign.key}:filled`)) {
       kept.cost.leaderlessSinceMs = sinceMs
       endVacancy(kept, vacancy.filled.atMs)
-      const [{ by }, afterMs] = [vacancy.filled, Math.round(vacancy.filled.atMs - sinceMs)]
+      const [{ by }, afterMs] = [vacancy.filled, vacancy.isPartlySeen ? 0 : Math.round(vacancy.countedMs + vacancy.filled.atMs - sinceMs)]
       // A member that returns may force an election that changes nothing.
-      if (kept.outcome === null || by.leaderId !== vacancy.from?.leaderId || afterMs >= LIMITS.needMs) kept.outcome = outcomeOf(scene, vacancy, by, afterMs)
+      if (kept.outcome === null || by.leaderId !== vacancy.from?.leaderId || afterMs >= LIMITS.needMs) addOutcome(kept, outcomeOf(scene, vacancy, by, afterMs))
+      this.takeover = { kept, leaderId: by.leaderId, atMs }
     }
     // It is over, and stays only to wait for its cause.
     holder.signs.splice(-1, 1, { ...sign, isPresent: false, isSure: sign.isSure || (!vacancy.isPlanned && kept.counts.election > 1) })
     if (!kept.isDraft || vacancy.isPlanned || atMs - vacancy.sinceMs >= LIMITS.causeWaitMs) this.reigns.vacancy = null
+  }
+
+  /** A finding only ever grows: from unknown to known, and from less to more. */
+  private noteLoss(failover: Failover, scene: Scene): void {
+    const { groupId, from, toId, atMs } = failover
+    const isIt = (loss: NonNullable<Case['losses']>[number]): boolean => loss.atMs === atMs && loss.finding.groupId === groupId
+    const incidents = this.holders.filter(({ kept }) => !kept.isDraft && (kept.untilMs ?? Infinity) >= atMs - LIMITS.togetherMs)
+    const takeover = this.takeover?.leaderId === toId && this.takeover.atMs >= atMs - LIMITS.togetherMs ? this.takeover.kept : null
+    // Of several groups no vacancy is followed: the failover belongs to the failure of the former primary.
+    const isOfFormer = (each: Holder): boolean => writersIn(scene.derivation) > 1 && each.kept.sinceMs <= atMs + LIMITS.causeWaitMs
+      && ['member', 'network'].includes(each.kept.head.family) && isAbout(each, [from?.nodeId ?? ''])
+    const { kept } = incidents.find((each) => each.kept.losses?.some(isIt)) ?? incidents.findLast((each) => each.kept === takeover || isOfFormer(each)) ?? {}
+    const loss = kept && lossOf(scene, failover)
+    if (!kept || !loss) return
+    const known = kept.losses?.find(isIt)
+    if (known === undefined) kept.losses = [...(kept.losses ?? []), { atMs, ...loss }].slice(0, LIMITS.lossesMax)
+    else if ((loss.finding.atLeast ?? -1) > (known.finding.atLeast ?? -1)) Object.assign(known, loss)
   }
 
   private fold({ kind, atMs, nodeId, sentence }: ClusterEvent): void {
@@ -194,28 +224,46 @@ export class Book {
     if (scene.derivation.rule === 'primary') kept.cost.hasPrimary = true
     keepTrue(holder)
     noteStoppedGroups(holder, scene)
-    if (signs.some(({ isPresent }) => isPresent) || (!kept.isDraft && isHidden(kept, scene))) return void (kept.wellSinceMs = null)
+    noteRefusal(holder, scene, this.reigns.vacancy?.filled === null)
+    noteBlindness(holder, scene, previousMs)
+    const present = signs.filter(({ isPresent }) => isPresent)
+    const isUnseen = !kept.isDraft && isHidden(kept, scene)
+    if (isUnseen || !present.every(isWarning)) kept.graveAtMs = atMs
+    if (isUnseen || present.some((sign) => holdsOpen(kept, sign))) return void (kept.wellSinceMs = null)
     if (kept.wellSinceMs === null) kept.isCutShort = isStopped(scene)
     kept.wellSinceMs ??= atMs
     const calmMs = Math.min(LIMITS.flapMs, LIMITS.calmMs + 2 * kept.pauseMs)
-    const mayEnd = kept.isDraft ? signs.every(({ alert }) => alert) : signs.length === 0 && isSettled && Math.abs(atMs - kept.wellSinceMs) >= calmMs
+    const wellForMs = Math.abs(atMs - kept.wellSinceMs)
+    const isClear = signs.every((sign) => !holdsOpen(kept, sign) && wellForMs >= LIMITS.aftermathMs)
+    const mayEnd = kept.isDraft ? signs.every(({ alert }) => alert) : isClear && isSettled && wellForMs >= calmMs
     if (!mayEnd) return
-    endVacancy(kept, kept.wellSinceMs)
+    endOutage(kept, kept.wellSinceMs)
     kept.untilMs = Math.max(kept.sinceMs, kept.wellSinceMs)
   }
 
   /** Of several disturbances the newest is the one that took the cluster to the edge, or over it. */
-  private judgeNeed({ derivation: { atMs, need, margin } }: Scene): void {
+  private judgeNeed({ derivation: { atMs, need, margin, state } }: Scene): void {
     const open = this.open().filter(({ kept }) => !kept.isDraft)
-    for (const { kept, signs } of open) kept.needsYou ||= signs.some(({ alert, isPresent }) => isPresent && alert?.phase === 'firing' && alert.severity === 'critical')
+    for (const { kept, signs } of open) kept.needsYou ||= signs.some((sign) => stopsWrites(sign) || (sign.isPresent && sign.alert?.phase === 'firing' && sign.alert.severity === 'critical'))
     const isAtEdge = margin.canLose === 0
-    if (need !== 'needs-you' || (margin.canLose ?? 0) > 0) this.needy = null
+    const isOutOfSight = state === 'unknown' && this.open().some(({ signs }) => signs.some(isBlind))
+    if (need !== 'needs-you' || isOutOfSight || (margin.canLose ?? 0) > 0) this.needy = null
     else if (this.needy?.isAtEdge !== isAtEdge) this.needy = { isAtEdge, sinceMs: atMs }
     if (this.needy === null || atMs - this.needy.sinceMs < LIMITS.needMs) return
     const lasting = open.filter((each) => disturbs(each) && each.kept.wellSinceMs === null)
     const newest = lasting.findLast(hasCause) ?? lasting.at(-1)
     if (newest !== undefined && (!isAtEdge || !lasting.some(({ kept }) => kept.needsYou))) newest.kept.needsYou = true
   }
+}
+
+/**
+ * A warning that outlasts an outage or its cause becomes an incident of its own. Only where writes never stopped do the warnings about the failed
+ * member stay with its failure.
+ */
+function holdsOpen({ head, isDraft, outcome, refusal, cost }: Case, sign: Sign): boolean {
+  if (isDraft || !isWarning(sign)) return true
+  if (outcome !== null || refusal !== undefined || cost.leaderlessMs > 0) return false
+  return isCause(head) ? sign.nodeIds.some((id) => head.nodeIds.includes(id)) : head.cause !== 'quorum-lost' && head.cause !== 'no-leader'
 }
 
 /** Nobody is ever elected in the cluster, or its writes have stopped under a primary that stays. */
@@ -230,20 +278,17 @@ function noteStoppedGroups({ kept, signs }: Holder, { derivation }: Scene): void
   if (writersIn(derivation) < 2 || !isCause(kept.head)) return
   const outage = outageIn(signs.filter(({ key, isSure }) => isSure && key.endsWith(OF_WRITERS)))
   const groups = derivation.issues.find(({ key }) => key === outage?.key)?.groups
-  if (groups !== undefined) kept.outcome = words('incident.outage.groups', { groups: groupsListed(groups.worst, groups.count) })
-}
-
-function endVacancy({ cost }: Case, atMs: number): void {
-  cost.leaderlessMs += Math.max(0, Math.round(atMs - (cost.leaderlessSinceMs ?? atMs)))
-  cost.leaderlessSinceMs = null
+  if (groups === undefined || groups.count <= (kept.stoppedGroups ?? 0)) return
+  kept.stoppedGroups = groups.count
+  kept.outcome = words('incident.outage.groups', { groups: groupsListed(groups.worst, groups.count) })
 }
 
 /** Silence is no recovery: a member that does not answer, or a partition, hides whether the cause is over. */
 function isHidden({ head, faultIds }: Case, scene: Scene): boolean {
   const { state, topology, issues } = scene.derivation
-  if (isStopped(scene)) return false
+  if (isStopped(scene) || isBlind(head)) return false
   const members = topology.nodes.filter(({ id }) => head.nodeIds.includes(id))
-  if (state === 'unknown' || members.some(({ stale }) => stale)) return true
+  if (state === 'unknown' || members.some(({ id, stale }) => stale || unobservedIn(scene).includes(id))) return true
   if (faultIds.length > 0 || !['network', 'disk', 'clock'].includes(head.family)) return false
   return members.some(({ reachability }) => reachability !== 'ok') || (head.family === 'network' && issues.some(({ key }) => key.startsWith(PARTITION)))
 }

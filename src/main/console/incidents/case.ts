@@ -1,6 +1,6 @@
-/** What the console keeps of an incident, in memory and in the history, and the card that it makes of that. */
+/** What the console keeps of an incident, in memory and in the history. */
 import * as v from 'valibot'
-import { INCIDENT_PART_KINDS, type Incident, type IncidentPart } from '../../../contract/incidents'
+import { INCIDENT_PART_KINDS, type IncidentPart } from '../../../contract/incidents'
 import type { ConsoleSentenceKey } from '../../../contract/console-sentences'
 import type { Sentence } from '../../../core/observe'
 import { INCIDENT_LIMITS } from './limits'
@@ -16,36 +16,62 @@ const number = v.pipe(v.number(), v.finite())
 const texts = v.array(v.string())
 const sentence = v.object({ key: v.string(), parameters: v.record(v.string(), v.union([v.string(), number])) })
 
-export const caseSchema = v.object({
+const flag = v.exactOptional(v.literal(true))
+const lostWrites = v.object({
+  groupId: v.string(), formerPrimaryId: v.nullable(v.string()), newPrimaryId: v.string(), verdict: v.picklist(['lost', 'none-known', 'unknown']),
+  atLeast: v.nullable(number), unit: v.nullable(v.picklist(['bytes', 'entries'])), seenBeforeMs: v.nullable(number),
+})
+
+const ownSchema = v.object({
   id: v.string(), clusterId: v.string(), sinceMs: number, untilMs: v.nullable(number),
   /** Nobody is told of a draft. It goes without a trace unless one of its signs becomes sure. */
   isDraft: v.boolean(),
   /** The best explanation so far; a lower rank is a better one. */
-  head: v.object({ rank: number, family: v.picklist(FAMILIES), cause: v.string(), nodeIds: texts, sentence, likelyCause: v.string(), advice: v.string() }),
+  head: v.object({ rank: number, family: v.picklist(FAMILIES), cause: v.string(), nodeIds: texts, sentence, likelyCause: v.string(), advice: v.string(), stopsWrites: flag }),
   /** The signs, alerts and faults that it has had. */
   keys: texts, alertIds: texts, faultIds: texts,
   /** When a cause last began, and when one was last seen. */
   struckAtMs: number, causeAtMs: number,
-  /** Null while anything of it shows. */
+  /** When it last showed anything graver than a warning that is an effect. */
+  graveAtMs: v.exactOptional(number),
+  /** Null while anything shows that holds it open. */
   wellSinceMs: v.nullable(number),
   /** How often its cause has come, and the longest pause between two times. */
   times: number, pauseMs: number,
-  outcome: v.nullable(sentence),
+  outcome: v.nullable(sentence), laterOutcomes: v.exactOptional(v.array(sentence)),
+  /** In how many groups the outcome says that writes stopped. */
+  stoppedGroups: v.exactOptional(number),
+  /** Writes that a leader refused: why, since when (null if it is over), for how long before that, and whether all of them. */
+  refusal: v.exactOptional(v.object({ sentence, sinceMs: v.nullable(number), forMs: number, isWhole: v.boolean() })),
+  /** How long members were out of the console's sight, and whether all were. */
+  blindness: v.exactOptional(v.object({ forMs: number, isWhole: v.boolean(), members: sentence.entries.parameters })),
+  /** One for each failover. `atMs` is when the new primary was first seen. */
+  losses: v.exactOptional(v.array(v.object({ atMs: number, finding: lostWrites, sentence }))),
+  /** It began as a planned switchover. */
+  isOverdue: flag,
   cost: v.object({
-    leaderlessMs: number, leaderlessSinceMs: v.nullable(number), hasNoElections: v.exactOptional(v.literal(true)), hasPrimary: v.exactOptional(v.literal(true)),
+    leaderlessMs: number, leaderlessSinceMs: v.nullable(number), hasNoElections: flag, hasPrimary: flag,
     requests: v.nullable(v.object({ waited: number, failed: number, writesWaited: number, writesFailed: number })),
   }),
   unseenMs: number,
   /** It ended because the user stopped the cluster. */
   isCutShort: v.boolean(),
   /** It ended because the user detached the cluster. */
-  isDetached: v.exactOptional(v.literal(true)),
+  isDetached: flag,
   parts: v.array(v.object({ atMs: number, kind: v.picklist(INCIDENT_PART_KINDS), sentence, alertId: v.exactOptional(v.string()) })),
   counts: v.object(v.entriesFromList(INCIDENT_PART_KINDS, number)),
   needsYou: v.boolean(), isSilenced: v.boolean(), isNotified: v.boolean(),
   /** Its last notification said that writes go on. */
   hasReassured: v.boolean(),
+  /** The id of the incident, of the store that this cluster depends on, whose card shows this one. */
+  partOf: v.exactOptional(v.string()),
 })
+export const caseSchema = v.object({
+  ...ownSchema.entries,
+  /** The incidents that are part of this one. `name` is that of their cluster, `storeName` that of this one. */
+  dependents: v.exactOptional(v.array(v.object({ name: v.string(), storeName: v.string(), kept: ownSchema }))),
+})
+export type OwnCase = v.InferOutput<typeof ownSchema>
 export type Case = v.InferOutput<typeof caseSchema>
 export type Head = Case['head']
 
@@ -70,27 +96,11 @@ export function addPart({ parts, counts }: Case, part: IncidentPart): void {
   if (parts.push(part) > INCIDENT_LIMITS.partsMax) parts.splice(INCIDENT_LIMITS.partsMax / 2, 1)
 }
 
-function costInWords({ requests }: Case['cost']): Sentence | null {
-  if (requests === null) return null
-  const { writesWaited: count, writesFailed: failed } = requests
-  return words(failed > 0 ? 'incident.cost.failed' : count > 0 ? 'incident.cost.waited' : 'incident.cost.none', { count, failed })
-}
+/** Writes have stopped now, for want of a leader or because they are refused. */
+export const isOutage = ({ cost, refusal }: OwnCase): boolean => (cost.leaderlessSinceMs ?? refusal?.sinceMs ?? null) !== null
 
-/** A case changes in place, so the card gets copies of what may change. */
-export function cardOf(kept: Case): Incident {
-  const { id, clusterId, sinceMs, untilMs, head, faultIds, alertIds, cost, parts, counts, isSilenced, times, unseenMs } = kept
-  const what = [
-    head.sentence,
-    times > 1 ? words(head.family === 'network' ? 'incident.flaps' : 'incident.repeats', { count: times }) : null,
-    cost.leaderlessSinceMs === null && cost.leaderlessMs >= INCIDENT_LIMITS.needMs ? words('incident.outage') : null,
-    cost.leaderlessSinceMs === null ? kept.outcome : words(cost.hasNoElections ? 'incident.waiting' : cost.hasPrimary ? 'incident.leaderless.primary' : 'incident.leaderless'),
-    costInWords(cost),
-    unseenMs > 0 ? words('incident.unseen', { forMs: unseenMs }) : null,
-    kept.isCutShort && untilMs !== null ? words('incident.cut-short') : null,
-    kept.isDetached ? words('incident.detached') : null,
-  ]
-  return {
-    id, clusterId, sinceMs, untilMs, need: kept.needsYou ? 'needs-you' : 'watch', cause: head.cause, nodeIds: [...head.nodeIds], faultIds: [...faultIds], alertIds: [...alertIds], what: what.filter((each) => each !== null),
-    likelyCause: head.likelyCause, advice: head.advice, cost: { ...cost, requests: cost.requests && { ...cost.requests } }, parts: parts.toSorted((one, other) => one.atMs - other.atMs), counts: { ...counts }, isSilenced,
-  }
+/** What was recorded stays: a further outcome follows the first. */
+export function addOutcome(kept: Case, outcome: Sentence): void {
+  if (kept.outcome === null) kept.outcome = outcome
+  else kept.laterOutcomes = [...(kept.laterOutcomes ?? []), outcome].slice(0, INCIDENT_LIMITS.laterOutcomesMax)
 }

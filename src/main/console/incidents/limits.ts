@@ -20,6 +20,15 @@ export const INCIDENT_LIMITS = {
   /** After a change through Quorate the cluster gets this long to become whole again. */
   plannedMinMs: 1_000,
   plannedMaxMs: 15_000,
+  /** A planned switchover has this long until writes go on, and as long again until the other members follow. */
+  switchoverMs: 30_000,
+  /** A new primary reports its fork point within the first of these times, if at all within the second. */
+  forkExpectedMs: 5_000,
+  forkWaitMs: 55_000,
+  /** A cluster reacts this soon to the failure of its store, and to its return: the default lifetime of Patroni's leader lock. */
+  stackMs: 30_000,
+  /** While its store is in trouble, an incident waits this long for the store's to begin. */
+  storeWaitMs: 5_000,
   /** Steps further apart than this mean that nobody was watching. */
   gapMs: 5_000,
   /** After such a gap no incident ends for this long: connections are being made again. */
@@ -27,6 +36,9 @@ export const INCIDENT_LIMITS = {
   /** Of one incident. */
   partsMax: 32,
   linkPartsMax: 6,
+  laterOutcomesMax: 3,
+  lossesMax: 16,
+  dependentsMax: 50,
   keysMax: 1_000,
   namesShownMax: 7,
   /** Of one cluster; further signs wait. */

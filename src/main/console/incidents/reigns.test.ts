@@ -6,7 +6,7 @@ import { derive, eventsBetween, say, type HealthIssue } from '../../../core/obse
 import { answered, expecting, momentOf, NOW, silent } from '../../../core/observe/cluster.fixture'
 import { broker, BROKERS, queueWord } from '../../../core/observe/groups.fixture'
 import { Book } from './book'
-import { cardOf } from './case'
+import { cardOf } from './card'
 
 const UNTOLD = unknown('not-reported')
 const epoch = (value: bigint): Fence => ({ kind: 'redis-epoch', value })

@@ -19,7 +19,11 @@ export interface Vacancy {
   readonly from: Reign | null
   readonly sinceMs: number
   /** When the other members last heard the old leader: one that hangs or is cut off is of no use long before they give it up. */
-  readonly missedSinceMs: number
+  missedSinceMs: number
+  /** Its time before the state was last unknown. `missedSinceMs` then is when the state was known again. */
+  countedMs: number
+  /** The state was unknown for so long that nobody can say how long it lasted. */
+  isPartlySeen: boolean
   /** Null while nobody leads. */
   filled: { readonly by: Reign; readonly atMs: number } | null
   /** The user asked for it, or for what led to it. */
@@ -55,6 +59,7 @@ export const writersIn = ({ totals }: Scene['derivation']): number => totals?.ki
 export class Reigns {
   vacancy: Vacancy | null = null
   private last: Reign | null = null
+  private unknownSinceMs: number | null = null
 
   /** What happened while nobody looked is not known. */
   forget(): void {
@@ -66,11 +71,19 @@ export class Reigns {
     const { atMs, state } = scene.derivation
     // Of several groups the derivation names the leader of the worst, which may be another group at any time.
     if (writersIn(scene.derivation) !== 1) return null
+    if (state === 'unknown') {
+      this.unknownSinceMs ??= atMs
+      if ((this.vacancy?.filled ?? null) === null) return null
+    }
     const [before, named] = [this.last, reignIn(scene)]
     const now = state === 'no-quorum' ? null : named
     this.last = now ?? before
     const hasEnded = now === null ? state === 'no-quorum' : before !== null && !isSame(before, now)
-    if (hasEnded && this.vacancy?.filled !== null) this.vacancy = { from: before, sinceMs: atMs, missedSinceMs: lastHeard(scene, before?.leaderId, now !== null), filled: null, isPlanned, isWait: false }
+    if (hasEnded && this.vacancy?.filled !== null) {
+      const missedSinceMs = lastHeard(scene, before?.leaderId, now !== null)
+      this.vacancy = { from: before, sinceMs: atMs, missedSinceMs, countedMs: 0, isPartlySeen: false, filled: null, isPlanned, isWait: false }
+    }
+    if (state !== 'unknown') this.leaveOutUnknown(now, atMs)
     const { vacancy } = this
     if (vacancy === null) return null
     if (vacancy.filled === null) vacancy.isWait = named !== null && (now === null || vacancy.isWait) && (vacancy.from ?? named).leaderId === named.leaderId
@@ -91,13 +104,25 @@ export class Reigns {
       ...(hasPrimary ? { likelyCause: 'cause.stepped-down.primary', advice: 'advice.watch-primary' } : { likelyCause: 'cause.stepped-down', advice: 'advice.watch-leader' }),
     }
   }
+
+  /** A time in which the state was unknown is no time without a leader. */
+  private leaveOutUnknown(now: Reign | null, atMs: number): void {
+    const { vacancy, unknownSinceMs } = this
+    this.unknownSinceMs = null
+    if (unknownSinceMs === null || vacancy?.filled !== null) return
+    if (vacancy.sinceMs < unknownSinceMs) vacancy.countedMs += Math.max(0, unknownSinceMs - vacancy.missedSinceMs)
+    vacancy.missedSinceMs = atMs
+    vacancy.isPartlySeen ||= atMs - unknownSinceMs > INCIDENT_LIMITS.aftermathMs
+    // The same leader is back in sight, and may never have been away.
+    if (now !== null && isSame(vacancy.from, now) && (vacancy.isPartlySeen || vacancy.countedMs < INCIDENT_LIMITS.needMs)) this.vacancy = null
+  }
 }
 
 const isShortOfVoters = ({ derivation: { margin } }: Scene): boolean => margin.answering < margin.needed
 
-/** `afterMs` is 0 if the console saw no time without a leader. */
-export function outcomeOf(scene: Scene, { from, isWait }: Vacancy, by: Reign, afterMs: number): Sentence {
-  if (isWait || by.leaderId === null || (isAppointed(by) && isSame(from, by))) return words('incident.went-on', { afterMs })
+/** `afterMs` is 0 if the console saw no time without a leader, or not all of it. */
+export function outcomeOf(scene: Scene, { from, isWait, isPartlySeen }: Vacancy, by: Reign, afterMs: number): Sentence {
+  if (isWait || by.leaderId === null || (isAppointed(by) && isSame(from, by))) return words(isPartlySeen ? 'incident.went-on.unseen' : 'incident.went-on', { afterMs })
   const parameters = { leader: nameIn(scene, by.leaderId), fenceKey: by.fenceKey, fence: by.fence, afterMs }
   const how = `${by.leaderId === from?.leaderId ? 'led-again' : 'took-over'}${by.fence === '' ? '.unfenced' : ''}` as const
   return words(from !== null && afterMs > 0 ? `incident.${how}.after` : `incident.${how}`, parameters)

@@ -15,6 +15,8 @@ export interface Scene {
   readonly alerts: readonly AlertState[]
   /** Null if others run the cluster. */
   readonly lab: Pick<SandboxState, 'phase' | 'nodes' | 'faults' | 'operation' | 'options'> | null
+  /** Of a switchover that the engine marks as planned. */
+  readonly switchover?: 'on-time' | 'overdue' | null
 }
 
 export interface Sign extends Omit<Head, 'rank'> {
@@ -33,7 +35,7 @@ const FAMILY_OF: Readonly<Record<string, Family>> = {
   'node-failed': 'member', 'member-damaged': 'member', 'host-away': 'member', 'link-failed': 'network', 'misbehaviour': 'lie', 'slow-disk': 'disk',
   'quota': 'space', 'host-disk': 'space', 'clock-offset': 'clock', 'host-clock': 'clock', 'certificate-expiry': 'certificate',
   'no-leader': 'effect', 'quorum-lost': 'effect', 'quorum-at-risk': 'effect', 'low-availability': 'effect', 'members-disagree': 'effect',
-  'replication-lag': 'effect', 'high-latency': 'effect', 'standby-astray': 'effect',
+  'replication-lag': 'effect', 'high-latency': 'effect', 'standby-astray': 'effect', 'cannot-take-over': 'effect', 'canary-refused': 'effect',
 }
 /** What the key of that issue begins with. */
 export const PARTITION = 'link-failed:partition'
@@ -41,12 +43,23 @@ const NO_SPACE = /^(no-?space|disk-nearly-full)$/i
 
 export const isCause = ({ family }: Pick<Sign, 'family'>): boolean => family !== 'effect'
 
+export const NOT_OBSERVED = 'not-observed'
+
+/** An effect that leaves writes alone, such as a lag. */
+export const isWarning = (sign: Sign): boolean => !isCause(sign) && sign.alert !== undefined && sign.alert.severity !== 'critical' && !sign.stopsWrites
+
+/** Its alert fires, and says that writes have stopped. */
+export const stopsWrites = ({ alert, isPresent, stopsWrites: refuses }: Sign): boolean =>
+  isPresent && alert?.phase === 'firing' && (refuses === true || alert.code === 'quorum-lost' || alert.code === 'no-leader')
+
+export const unobservedIn = ({ derivation }: Scene): readonly string[] => derivation.issues.find(({ code }) => code === NOT_OBSERVED)?.nodeIds ?? []
+
 /** Members whose start is under way and has met no trouble. */
 export const startingIn = (lab: Scene['lab']): string[] => (lab?.nodes ?? []).flatMap(({ nodeId, state, reason }) => (state === 'starting' && reason === undefined ? [nodeId] : []))
 
 export const nameIn = ({ derivation }: Scene, nodeId: string): string => derivation.topology.nodes.find(({ id }) => id === nodeId)?.name ?? nodeId
 
-function named(scene: Scene, nodeIds: readonly string[]): Sentence['parameters'] {
+export function named(scene: Scene, nodeIds: readonly string[]): Sentence['parameters'] {
   const { namesShownMax } = INCIDENT_LIMITS
   const names = nodeIds.slice(0, namesShownMax).map((id) => nameIn(scene, id)).sort()
   return { names: [...names, ...(nodeIds.length > namesShownMax ? ['…'] : [])].join(', '), count: nodeIds.length }
@@ -107,7 +120,9 @@ function alertSign(scene: Scene, alert: AlertState): Sign {
     key, alert, sentence: issue?.sentence ?? sentence, sinceMs, advice, likelyCause: alert.cause, family: isFull ? 'space' : issue?.isEffect ? 'effect' : (FAMILY_OF[code] ?? 'other'),
     cause: isFull ? 'disk-full' : key.startsWith(PARTITION) ? 'partition' : code,
     nodeIds: [...(onHost ?? issue?.nodeIds ?? [nodeId, peerId].filter((id) => id !== null))], isSure: alert.phase === 'firing', isPresent: issue !== undefined,
+    ...((issue?.stopsWrites ?? (issue?.stopsSomeWrites && issue.severity === 'critical')) && { stopsWrites: true }),
   }
+  if (code === 'host-away' && sign.nodeIds.some((id) => unobservedIn(scene).includes(id))) return { ...sign, family: 'other', cause: NOT_OBSERVED }
   if (code === 'members-disagree' && isLeftOut(scene, sign)) {
     return { ...sign, family: 'network', cause: 'partition', sentence: words(scene.derivation.rule === 'primary' ? 'incident.left-out.primary' : 'incident.left-out', named(scene, sign.nodeIds)), likelyCause: 'cause.network-cut-both', advice: 'advice.check-network' }
   }
@@ -117,11 +132,12 @@ function alertSign(scene: Scene, alert: AlertState): Sign {
 /** Causes before effects. */
 export function signsOf(scene: Scene): Sign[] {
   const alerts = scene.alerts.filter((alert) => isSign(scene, alert)).map((alert) => alertSign(scene, alert))
-  return [...faultSigns(scene), ...alerts.sort((one, other) => FAMILIES.indexOf(one.family) - FAMILIES.indexOf(other.family))]
+  const order = ({ family, alert }: Sign): number => (alert?.code === NOT_OBSERVED ? -1 : FAMILIES.indexOf(family))
+  return [...faultSigns(scene), ...alerts.sort((one, other) => order(one) - order(other))]
 }
 
 /** Causes that say more than the others of their family. */
-const TELLING = ['disk-full', 'member-damaged', 'host-away', 'partition', 'stepped-down']
+const TELLING = ['disk-full', 'member-damaged', 'host-away', 'partition', 'stepped-down', 'dependency-down']
 
 export function rankOf({ faultId, family, cause, isSure }: Sign): number {
   if (faultId !== undefined) return 0
@@ -131,7 +147,7 @@ export function rankOf({ faultId, family, cause, isSure }: Sign): number {
 
 export function headOf(sign: Sign): Head {
   const { family, cause, nodeIds, sentence, likelyCause, advice } = sign
-  return { rank: rankOf(sign), family, cause, nodeIds, sentence, likelyCause, advice }
+  return { rank: rankOf(sign), family, cause, nodeIds, sentence, likelyCause, advice, ...(sign.stopsWrites && { stopsWrites: true }) }
 }
 
 /** The head with further members that fail with the first. Members that make up a host or a zone are named by it. */

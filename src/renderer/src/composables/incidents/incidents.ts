@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, shallowReactive, watch } from 'vue'
-import { INCIDENTS_LISTED_MAX, type Incident } from '../../../../contract/incidents'
+import { clustersOf, INCIDENTS_LISTED_MAX, type Incident } from '../../../../contract/incidents'
 import type { Failure } from '../../../../core/base'
 import { useClusters } from '../clusters/clusters'
 import { useConnection } from '../connection/connection'
@@ -24,7 +24,7 @@ export const useIncidents = defineStore('incidents', () => {
   /** Over the limit, the past incidents that were read longest ago leave. */
   function keep(incident: Incident): void {
     byId.delete(incident.id)
-    byId.set(incident.id, incident)
+    if (incident.partOf === undefined) byId.set(incident.id, incident)
     for (const { id, untilMs } of byId.values()) {
       if (byId.size <= INCIDENT_LIMITS.keptMax) break
       if (untilMs !== null) byId.delete(id)
@@ -57,9 +57,13 @@ export const useIncidents = defineStore('incidents', () => {
 
   const all = computed(() => {
     const known = new Set(clusters.list?.map(({ id }) => id))
-    return [...byId.values()].filter(({ clusterId }) => known.has(clusterId)).sort((one, other) => other.sinceMs - one.sinceMs || one.id.localeCompare(other.id))
+    return [...byId.values()].filter((each) => clustersOf(each).some((id) => known.has(id))).sort((one, other) => other.sinceMs - one.sinceMs || one.id.localeCompare(other.id))
   })
-  const byCluster = computed(() => Map.groupBy(all.value, ({ clusterId }) => clusterId))
+  const byCluster = computed(() => {
+    const lists = new Map<string, Incident[]>()
+    for (const incident of all.value) for (const id of clustersOf(incident)) (lists.get(id) ?? lists.set(id, []).get(id))?.push(incident)
+    return lists
+  })
   const of = (clusterId: string): readonly Incident[] => byCluster.value.get(clusterId) ?? NONE
   /** How many incidents are open at the moment shown, and not silenced. */
   const countOf = (clusterId: string): number => of(clusterId).filter((incident) => !incident.isSilenced && isOpenAt(incident, time.viewMs)).length

@@ -69,7 +69,7 @@ export function startsDay(rows: readonly RecordedEvent[], index: number): boolea
 
 /** Kinds by what they are about, for the filter. */
 export const KIND_GROUPS = {
-  leadership: ['leader-elected', 'leader-lost', 'no-leader', 'election-started', 'epoch-changed', 'role-changed'],
+  leadership: ['leader-elected', 'leader-lost', 'no-leader', 'election-started', 'epoch-changed', 'role-changed', 'switchover'],
   members: ['node-down', 'node-up', 'node-ended', 'member-added', 'member-removed', 'version-changed'],
   links: ['link-down', 'link-up'],
   quorum: ['quorum-lost', 'quorum-regained', 'disagreement', 'agreement', 'misbehaviour', 'data-lost'],

@@ -1,0 +1,104 @@
+/** Recognises the switchovers that an engine marks as planned, and holds back their alerts while they are on time. Pure. */
+import type { AlertState } from '../../../contract/health'
+import type { ClusterMoment } from '../../../core/observation'
+import { leaderOf, type ClusterDerivation, type HealthIssue } from '../../../core/observe'
+import { INCIDENT_LIMITS as LIMITS } from './limits'
+import { writersIn } from './reigns'
+
+/** No switchover excuses these. */
+const NEVER_HELD = ['data-lost', 'two-primaries', 'member-damaged', 'misbehaviour', 'not-observed', 'dependency-down']
+
+/** A time in which writes pause, or the leaders change. */
+interface Change {
+  readonly before: readonly string[]
+  readonly sinceMs: number
+  /** Null until writes go on. */
+  untilMs: number | null
+  isPlanned: boolean
+  isReported: boolean
+}
+
+export interface CompletedSwitchover {
+  readonly fromIds: readonly string[]
+  readonly toIds: readonly string[]
+  readonly tookMs: number
+}
+
+function leadersIn(derivation: ClusterDerivation): string[] {
+  if (writersIn(derivation) < 2) return [leaderOf(derivation)].filter((id) => id !== null)
+  return derivation.totals?.members.flatMap(({ nodeId, leads }) => (leads > 0 ? [nodeId] : [])) ?? []
+}
+
+const without = (ids: readonly string[], others: readonly string[]): string[] => ids.filter((id) => !others.includes(id))
+
+export class Switchovers {
+  /** `overdue`: writes did not go on in time. */
+  phase: 'on-time' | 'overdue' | null = null
+  /** Those under which writes last went on. */
+  private leaders: readonly string[] = []
+  private change: Change | null = null
+  /** The engine's mark, until a change of the leader uses it up: one mark excuses one switchover. */
+  private mark: { readonly sinceMs: number; seenAtMs: number } | null = null
+  private wasMarked = false
+  /** The leaders that hand over, and may restart for it. */
+  private leaving: readonly string[] = []
+
+  /** Returns a planned switchover once, when it has ended in time. */
+  step(moment: ClusterMoment, derivation: ClusterDerivation): CompletedSwitchover | null {
+    const { atMs } = derivation
+    this.followMark(moment.observations.some(({ isSwitchingOver }) => isSwitchingOver), atMs)
+    this.followLeaders(derivation)
+    const { change, mark, leaders } = this
+    if (change !== null && mark !== null && (change.untilMs === null || (this.hasMoved(change) && atMs - change.untilMs <= LIMITS.causeWaitMs))) {
+      change.isPlanned ||= mark.sinceMs - change.sinceMs <= LIMITS.switchoverMs
+      if (this.hasMoved(change)) this.mark = null
+    }
+    const isUnderWay = change?.isPlanned === true && (change.untilMs === null || atMs - change.untilMs <= LIMITS.switchoverMs)
+    if (!isUnderWay) {
+      this.phase = mark !== null && atMs - mark.sinceMs <= LIMITS.switchoverMs && change?.untilMs !== null ? 'on-time' : null
+      this.leaving = leaders
+      return null
+    }
+    const tookMs = (change.untilMs ?? atMs) - change.sinceMs
+    this.phase = tookMs > LIMITS.switchoverMs ? 'overdue' : 'on-time'
+    this.leaving = without(change.before, leadersIn(derivation))
+    if (this.phase === 'overdue' || change.isReported || !this.hasMoved(change)) return null
+    change.isReported = true
+    return { fromIds: without(change.before, leaders), toIds: without(leaders, change.before), tookMs }
+  }
+
+  /** The issues that may raise alerts now. An alert that fires already goes on, and so does the failure of a member that hands nothing over. */
+  unexcused(issues: readonly HealthIssue[], alerts: () => readonly AlertState[]): readonly HealthIssue[] {
+    if (this.phase !== 'on-time') return issues
+    const firing = new Set(alerts().flatMap(({ phase, issueKey }) => (phase === 'firing' ? [issueKey] : [])))
+    return issues.filter(({ key, code, nodeId = '' }) =>
+      firing.has(key) || NEVER_HELD.includes(code) || (code === 'node-failed' && !this.leaving.includes(nodeId)))
+  }
+
+  private hasMoved({ before, untilMs }: Change): boolean {
+    return untilMs !== null && without(this.leaders, before).length > 0
+  }
+
+  private followMark(isMarked: boolean, atMs: number): void {
+    if (isMarked && !this.wasMarked) this.mark = { sinceMs: atMs, seenAtMs: atMs }
+    else if (isMarked && this.mark !== null) this.mark.seenAtMs = atMs
+    else if (atMs - (this.mark?.seenAtMs ?? atMs) > LIMITS.aftermathMs) this.mark = null
+    this.wasMarked = isMarked
+  }
+
+  private followLeaders(derivation: ClusterDerivation): void {
+    const { atMs, state, writes, isReadOnly = false, topology } = derivation
+    const [before, now] = [this.leaders, leadersIn(derivation)]
+    const goesOn = (state === 'quorate' || state === 'at-risk') && (isReadOnly || (writes !== 'refused' && writes !== 'partial'))
+    const hasNewLeader = without(now, before).length > 0
+    // Commits may wait for a moment after a promotion, until the standbys follow.
+    const isSettling = this.phase === 'on-time' && this.change?.isReported === true && this.mark === null && !hasNewLeader
+      && topology.nodes.every(({ id, reachability }) => reachability === 'ok' || !before.includes(id))
+    if (this.change?.untilMs !== null && before.length > 0 && (hasNewLeader || !goesOn) && !isSettling) {
+      this.change = { before, sinceMs: atMs, untilMs: null, isPlanned: false, isReported: false }
+    }
+    if (!goesOn) return
+    this.leaders = now
+    if (this.change !== null) this.change.untilMs ??= atMs
+  }
+}
