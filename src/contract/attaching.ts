@@ -17,6 +17,9 @@ export interface Draft extends Readonly<Partial<Record<TargetField, string>>> {
   readonly store?: string
   readonly security?: 'plain' | Verification
   readonly secondPassword?: string
+  /** The login to the databases that the members manage. */
+  readonly dbUser?: string
+  readonly dbPassword?: string
   readonly options?: Readonly<Record<string, string>>
   /** Names of settings that the text holds and Quorate does not use. */
   readonly ignored?: readonly string[]
@@ -31,6 +34,7 @@ export function targetOfDraft(draft: Draft, defaultUser?: string): Target {
     ...(engine !== undefined && { engine }), endpoints: [...endpoints],
     tls: verify === 'plain' ? null : { ca, certificate, key, serverName, ...(verify !== 'full' && { verify }) },
     auth: user === undefined ? null : { user, password: password ?? '', ...(secondPassword !== undefined && { secondPassword }) }, ...(options && { options: { ...options } }),
+    ...(draft.dbUser !== undefined && { dbAuth: { user: draft.dbUser, password: draft.dbPassword ?? '' } }),
   }
 }
 
@@ -39,7 +43,7 @@ export const MASK = '••••••'
 export const PASTED_CHARACTERS_MAX = 16 * 1024
 
 export interface Understood {
-  readonly draft: Omit<Draft, 'password' | 'secondPassword'>
+  readonly draft: Omit<Draft, 'password' | 'secondPassword' | 'dbPassword'>
   /** Why the text cannot be used; null if nothing is wrong with it. */
   readonly failure: Failure | null
   /** The text with a mask in place of each secret. It can be changed and sent again, with `held`. */

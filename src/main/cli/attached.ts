@@ -27,6 +27,13 @@ async function asksForPassword(client: ConsoleClient, target: Target): Promise<b
   return probed.ok && (probed.value.steps.some(({ step, ok }) => step === 'auth' && !ok) || probed.value.observations.some(({ reachability }) => reachability === 'auth-failed'))
 }
 
+/** A database login that fails does not prevent attaching, so it is reported as a warning. */
+async function dbLoginWarning(client: ConsoleClient, target: Target): Promise<string> {
+  const probed = target.dbAuth && (await client.call('engines.probe', { target }, PATIENT))
+  const step = probed?.ok ? probed.value.steps.find((each) => each.step === 'auth' && !each.ok) : undefined
+  return step === undefined ? '' : `\n${step.text} ${step.hint ?? ''}`
+}
+
 export function attachAddress(dataDirectory: string, { target: given, ifAsked }: AddressTarget, name: string | undefined, ssh: GivenSshOptions): Promise<Outcome> {
   const target = withFullPaths(given)
   const attach = (): Promise<Outcome> => withConsole(dataDirectory, async (client) => {
@@ -35,7 +42,7 @@ export function attachAddress(dataDirectory: string, { target: given, ifAsked }:
     if (!attached.ok) return failed(attached.error)
     const held = await client.call('engines.target', { clusterId: attached.value.id })
     const warning = held.ok && held.value.secretsHeld === 'memory' ? '\nThis console has no secret store. After a restart it asks for the password again.' : ''
-    return told(`${attached.value.name} is attached: ${attached.value.engine}.${warning}`, attached.value)
+    return told(`${attached.value.name} is attached: ${attached.value.engine}.${warning}${await dbLoginWarning(client, target)}`, attached.value)
   }, { onlyLooks: true })
   // What these two options allow is written down by a first connection from here, and then holds for the console too.
   return target.via !== undefined && (ssh.acceptNew === true || ssh.allowCommands === true) ? throughHost(target.via, sshOptions(ssh), dataDirectory, attach) : attach()

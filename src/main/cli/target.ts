@@ -26,6 +26,8 @@ export interface TargetOptions {
   readonly user?: string
   readonly password?: string
   readonly secondPassword?: string
+  readonly dbUser?: string
+  readonly dbPassword?: string
   readonly via?: string
   readonly sshConfig?: string
 }
@@ -77,6 +79,12 @@ function targetOf(engine: Engine, draft: Draft, way: Pick<Target, 'via' | 'sshCo
   if ((certificate === undefined) !== (key === undefined)) return usage('--cert and --key belong together.', 'Give both, or neither.')
   if (user !== undefined && password === undefined && engine.needsPassword === true) return usage(`There is no password for ${user}.`, 'Give --password-file FILE, or set QUORATE_PASSWORD.')
   if (draft.secondPassword !== undefined && engine.secondPassword === undefined) return usage(`${engine.name} takes no second password.`, 'Leave --second-password-file out.')
+  if ((draft.dbUser ?? draft.dbPassword) !== undefined && engine.takesDbAuth !== true) {
+    return usage(`${engine.name} takes no database login.`, 'Use --user and --password-file.')
+  }
+  if (draft.dbPassword !== undefined && draft.dbUser === undefined) {
+    return usage('A database password is given, and no user.', 'Name the user with --db-user NAME.')
+  }
   if (password !== undefined && candidate.auth === null) return usage('A password is given, and no user.', 'Name the user with --user NAME.')
   const parsed = v.safeParse(targetSchema, candidate)
   if (parsed.success) return ok(parsed.output)
@@ -84,12 +92,14 @@ function targetOf(engine: Engine, draft: Draft, way: Pick<Target, 'via' | 'sshCo
   return usage(wrong === undefined ? `The target is not valid: ${parsed.issues[0].message}.` : `${wrong} is not host:port.`, EXAMPLE)
 }
 
-export interface GivenTargetOptions extends GivenSshOptions, Omit<TargetOptions, 'password' | 'secondPassword' | 'sshConfig'> {
+export interface GivenTargetOptions extends GivenSshOptions, Omit<TargetOptions, 'password' | 'secondPassword' | 'dbPassword' | 'sshConfig'> {
   readonly passwordFile?: string
   readonly secondPasswordFile?: string
+  readonly dbPasswordFile?: string
 }
 
 const SECOND_PASSWORDS = ENGINES.flatMap(({ name, secondPassword }) => (secondPassword === undefined ? [] : [`${name}: ${secondPassword.en.toLowerCase()}`])).join('; ')
+const WITH_DATABASES = ENGINES.flatMap(({ name, takesDbAuth }) => (takesDbAuth ? [name] : [])).join(', ')
 
 export const withTargetOptions = (command: Command): Command => command
   .option('--ca <file>', 'certificate authority of the cluster (PEM)')
@@ -97,14 +107,16 @@ export const withTargetOptions = (command: Command): Command => command
   .option('--server-name <name>', "the name to verify in the members' certificates, where it differs from the host")
   .option('--user <name>', 'a user of the cluster').option('--password-file <file>', 'file with the password; else QUORATE_PASSWORD is taken')
   .option('--second-password-file <file>', `file with a password of some members (${SECOND_PASSWORDS})`)
+  .option('--db-user <name>', `a user of the databases that the members manage, which are then queried too (${WITH_DATABASES})`)
+  .option('--db-password-file <file>', 'file with the password of that user')
   .option('--via <host>', 'reach all members through this host of your SSH configuration; their addresses hold there')
 
 /** The password comes from a file, else from QUORATE_PASSWORD; never from an argument, which other users of the machine can see. */
 export async function readTarget(text: string, options: GivenTargetOptions, environment: NodeJS.ProcessEnv): Promise<Result<ObserveTarget, 'usage'>> {
-  const { ca, cert, key, serverName, user, via, passwordFile, secondPasswordFile } = options
+  const { ca, cert, key, serverName, user, dbUser, via, passwordFile, secondPasswordFile, dbPasswordFile } = options
   const lineOf = async (file?: string) => (file === undefined ? undefined : (await readFile(file, 'utf8')).replace(/\r?\n$/, ''))
-  const read = await Promise.all([lineOf(passwordFile), lineOf(secondPasswordFile)]).catch((error: unknown) => error as Error)
+  const read = await Promise.all([passwordFile, secondPasswordFile, dbPasswordFile].map(lineOf)).catch((error: unknown) => error as Error)
   if (read instanceof Error) return usage(`The password file cannot be read: ${read.message}.`, 'Give a file that holds the password on one line.')
-  const given = { ca, cert, key, serverName, user, password: read[0], secondPassword: read[1], via, sshConfig: sshOptions(options).sshConfig }
+  const given = { ca, cert, key, serverName, user, password: read[0], secondPassword: read[1], dbUser, dbPassword: read[2], via, sshConfig: sshOptions(options).sshConfig }
   return parseTarget(text, Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)), environment['QUORATE_PASSWORD'])
 }

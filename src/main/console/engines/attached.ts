@@ -68,9 +68,10 @@ export class Attached {
 
   /** The secrets are held in this process; they may or may not be kept on disk too. */
   get secretsHeld(): 'none' | 'kept' | 'memory' | 'missing' {
-    const kinds = [this.#record.password.kind, this.#record.secondPassword?.kind ?? 'none', this.#record.key.kind]
+    const { password, secondPassword, dbPassword, key } = this.#record
+    const kinds = [password, secondPassword, dbPassword, key].map((secret) => secret?.kind ?? 'none')
     if (kinds.every((kind) => kind === 'none')) return 'none'
-    if (this.#secrets === null) return 'missing'
+    if (this.#secrets === null || (dbPassword !== undefined && this.#secrets.dbPassword === null)) return 'missing'
     return kinds.includes('memory') ? 'memory' : 'kept'
   }
 

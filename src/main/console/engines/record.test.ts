@@ -21,3 +21,14 @@ test('a second password is kept without a first', async () => {
   const auth = { user: 'default', password: '', secondPassword: 'word' }
   expect(await afterRestart(auth, { seal: async (clear) => clear, unseal: async (sealed) => sealed })).toEqual(auth)
 })
+
+test('a database password is sealed, and the cluster is read without it if it was not kept', async () => {
+  const target = { endpoints: ['a:1'], tls: null, auth: null, dbAuth: { user: 'quorate', password: 'word' } }
+  const reverse = async (text: string) => text.split('').reverse().join('')
+  for (const [store, password] of [[{ seal: reverse, unseal: reverse }, 'word'], [NO_STORE, '']] as const) {
+    const record = { target: withoutSecrets(target), ...(await sealSecrets(store, secretsOf(target))), membership: newMembership([]) }
+    expect(JSON.stringify(record)).not.toContain('"word"')
+    const secrets = await unsealSecrets(store, record)
+    expect(secrets && withSecrets(record.target, secrets).dbAuth).toEqual({ user: 'quorate', password })
+  }
+})

@@ -32,6 +32,7 @@ export const recordSchema = v.object({
   target: targetSchema,
   password: held,
   secondPassword: v.exactOptional(held),
+  dbPassword: v.exactOptional(held),
   key: held,
   /** Who the members are, and where: engines forget the dead. */
   membership,
@@ -43,13 +44,17 @@ export interface EngineRecord extends Omit<v.InferOutput<typeof recordSchema>, '
 export interface SecretTexts {
   readonly password: string | null
   readonly secondPassword: string | null
+  readonly dbPassword: string | null
   readonly key: string | null
 }
 
 /** An empty password and the path of a key are no secrets; the text of a key is. */
 export function secretsOf(target: Target): SecretTexts {
   const key = target.tls?.key ?? null
-  return { password: target.auth?.password || null, secondPassword: target.auth?.secondPassword ?? null, key: key !== null && isPemText(key) ? key : null }
+  return {
+    password: target.auth?.password || null, secondPassword: target.auth?.secondPassword ?? null,
+    dbPassword: target.dbAuth?.password || null, key: key !== null && isPemText(key) ? key : null,
+  }
 }
 
 export function withoutSecrets(target: Target): Target {
@@ -58,6 +63,7 @@ export function withoutSecrets(target: Target): Target {
     ...target,
     tls: target.tls === null || key === null ? target.tls : { ...target.tls, key: null },
     auth: target.auth === null ? null : { user: target.auth.user, password: '' },
+    ...(target.dbAuth && { dbAuth: { user: target.dbAuth.user, password: '' } }),
   }
 }
 
@@ -66,6 +72,7 @@ export function withSecrets(target: Target, secrets: SecretTexts): Target {
     ...target,
     tls: target.tls === null || secrets.key === null ? target.tls : { ...target.tls, key: secrets.key },
     auth: target.auth && { ...target.auth, password: secrets.password ?? target.auth.password, ...(secrets.secondPassword !== null && { secondPassword: secrets.secondPassword }) },
+    ...(target.dbAuth && secrets.dbPassword !== null && { dbAuth: { ...target.dbAuth, password: secrets.dbPassword } }),
   }
 }
 
@@ -79,17 +86,18 @@ export async function sealSecrets(store: SecretStore, secrets: SecretTexts): Pro
   return {
     password: await sealOne(store, secrets.password), key: await sealOne(store, secrets.key),
     ...(secrets.secondPassword !== null && { secondPassword: await sealOne(store, secrets.secondPassword) }),
+    ...(secrets.dbPassword !== null && { dbPassword: await sealOne(store, secrets.dbPassword) }),
   }
 }
 
-/** Null if at least one secret is needed and cannot be had. */
+/** Null if at least one secret is needed and cannot be had. The members can be read without the database password. */
 export async function unsealSecrets(store: SecretStore, record: EngineRecord): Promise<SecretTexts | null> {
-  const opened: Record<keyof SecretTexts, string | null> = { password: null, secondPassword: null, key: null }
-  for (const name of ['password', 'secondPassword', 'key'] as const) {
+  const opened: Record<keyof SecretTexts, string | null> = { password: null, secondPassword: null, dbPassword: null, key: null }
+  for (const name of ['password', 'secondPassword', 'dbPassword', 'key'] as const) {
     const secret = record[name]
     if (secret === undefined || secret.kind === 'none') continue
     const clear = secret.kind === 'sealed' ? await store.unseal(secret.sealed).catch(() => null) : null
-    if (clear === null) return null
+    if (clear === null && name !== 'dbPassword') return null
     opened[name] = clear
   }
   return opened

@@ -34,7 +34,13 @@ const failure = shallowRef<Failure | null>(null)
 const report = shallowRef<ProbeReport | null>(null)
 const errors = computed(() => errorsOf(form, engine.value))
 const draft = computed(() => pasted.understood.value?.draft)
-const name = computed(() => draft.value?.name?.slice(0, CLUSTER_NAME_CHARACTERS_MAX) ?? usualName(form))
+/** The engine's own name for the cluster at these endpoints, once a test has found it. */
+const ownName = ref<string>()
+watch(() => `${form.engine} ${form.endpoints} ${form.via}`, () => { ownName.value = undefined })
+const name = computed(() => {
+  const isFree = !clusters.list?.some((each) => each.name === ownName.value)
+  return (isFree && ownName.value) || (draft.value?.name?.slice(0, CLUSTER_NAME_CHARACTERS_MAX) ?? usualName(form))
+})
 const pasteError = computed(() => (pasted.failure.value ? lineOf(tellFailure(pasted.failure.value)) : null))
 const pasteHint = computed(() => {
   if (draft.value?.ignored) return t('attach.paste.ignored', { names: draft.value.ignored.join(', ') })
@@ -72,6 +78,7 @@ async function perform<Value>(what: 'test' | 'submit', call: () => Promise<Resul
 }
 async function test(): Promise<void> {
   report.value = (await perform('test', () => client.call('engines.probe', request.value, PATIENT)))?.value ?? null
+  ownName.value = report.value?.clusterName
 }
 function testInstead({ engine: found, isSecure }: NonNullable<ProbeStep['instead']>): void {
   Object.assign(form, { engine: found }, isSecure && form.security === 'plain' && { security: 'full' })

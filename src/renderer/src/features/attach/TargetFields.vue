@@ -16,6 +16,8 @@ const { t, locale } = useI18n()
 const system = useSystem()
 const engine = computed(() => props.engines.find(({ id }) => id === form.value.engine))
 const takes = (field: TargetField): boolean => engine.value?.fields.includes(field) ?? true
+/** The options of an engine that manages databases belong to the database login. */
+const options = computed(() => (engine.value?.takesDbAuth && form.value.dbUser.trim() === '' ? [] : engine.value?.options))
 const errorOf = (field: keyof FormErrors): string | null => {
   const error = props.errors[field]
   return error ? t(`attach.errors.${error.key}`, { text: error.text ?? '' }) : null
@@ -51,7 +53,15 @@ function goThrough(via: string): void {
     <Field v-if="engine?.secondPassword" :label="engine.secondPassword[locale === 'zh-CN' ? locale : 'en']">
       <TextInput v-model="form.secondPassword" type="password" autocomplete="new-password" :maxlength="4096" />
     </Field>
-    <Field v-for="option of engine?.options" :key="option.name" :label="option.label[locale === 'zh-CN' ? locale : 'en']">
+    <template v-if="engine?.takesDbAuth">
+      <Field class="first" :label="t('attach.dbUser')" :hint="t('attach.dbUserHint')" :error="errorOf('dbUser')">
+        <TextInput v-model="form.dbUser" :maxlength="256" />
+      </Field>
+      <Field :label="t('attach.dbPassword')">
+        <TextInput v-model="form.dbPassword" type="password" autocomplete="new-password" :maxlength="4096" />
+      </Field>
+    </template>
+    <Field v-for="option of options" :key="option.name" :label="option.label[locale === 'zh-CN' ? locale : 'en']">
       <TextInput :model-value="form.options[option.name] ?? ''" mono :placeholder="option.usual" :maxlength="256" @update:model-value="form.options[option.name] = $event" />
     </Field>
     <template v-if="form.security !== 'plain'">
@@ -65,7 +75,7 @@ function goThrough(via: string): void {
       <datalist :id="hostsId"><option v-for="name of hosts" :key="name" :value="name" /></datalist>
     </Field>
     <Field v-if="form.via.trim() !== ''" :label="t('hosts.form.config')" :hint="t('hosts.form.configHint')"><TextInput v-model="form.sshConfig" mono :maxlength="1024" /></Field>
-    <p v-if="form.isPasswordHeld || form.password !== '' || form.key.includes('-----')" class="faint wide">{{ t(`attach.secrets.${system.status?.secretStore ?? 'memory-only'}`) }}</p>
+    <p v-if="form.isPasswordHeld || form.password !== '' || form.dbPassword !== '' || form.key.includes('-----')" class="faint wide">{{ t(`attach.secrets.${system.status?.secretStore ?? 'memory-only'}`) }}</p>
   </div>
 </template>
 

@@ -38,6 +38,13 @@ describe('the target', () => {
     const filled = form({ password: 'one', secondPassword: 'two' })
     expect([SQL, { ...SQL, secondPassword: { en: '', 'zh-CN': '' } }].map((engine) => targetOf(filled, engine).auth?.secondPassword)).toEqual([undefined, 'two'])
   })
+  it('takes a database login only for an engine that manages databases, and only with a user', () => {
+    const [manager, filled] = [{ ...KV, takesDbAuth: true } as const, form({ dbUser: ' me ', dbPassword: 'word' })]
+    expect([KV, manager].map((engine) => targetOf(filled, engine).dbAuth)).toEqual([undefined, { user: 'me', password: 'word' }])
+    expect(formOf(targetOf(filled, manager))).toMatchObject({ dbUser: 'me', dbPassword: '' })
+    expect(targetOf(form({}), manager)).not.toHaveProperty('dbAuth')
+    expect(errorsOf(form({ dbPassword: 'word' }), manager)).toEqual({ dbUser: { key: 'user' } })
+  })
   it('gives a password without a user to the usual user, if the engine has one', () => {
     const pasted = form(fieldsOf({ draft: { endpoints: ['a:1'], options: { database: 'shop' } }, hasPassword: true }))
     expect(targetOf(pasted, SQL)).toMatchObject({ auth: { user: 'admin', password: '' }, options: { database: 'shop' } })

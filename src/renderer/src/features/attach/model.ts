@@ -21,25 +21,28 @@ export interface AttachForm {
   user: string
   password: string
   secondPassword: string
+  /** Empty: the databases that the members manage are not queried. */
+  dbUser: string
+  dbPassword: string
   /** The console holds the password of the pasted text, and that one counts. */
   isPasswordHeld: boolean
   options: Record<string, string>
 }
 
 /** All that a pasted text can say. The way to the members and the name are the user's own. */
-export const fieldsOf = ({ draft, hasPassword }: Pick<Understood, 'draft' | 'hasPassword'>): Omit<AttachForm, 'name' | 'via' | 'sshConfig' | 'password' | 'secondPassword'> => {
+export const fieldsOf = ({ draft, hasPassword }: Pick<Understood, 'draft' | 'hasPassword'>): Omit<AttachForm, 'name' | 'via' | 'sshConfig' | 'password' | 'secondPassword' | 'dbUser' | 'dbPassword'> => {
   const { engine = '', endpoints = [], security = 'plain', ca = '', certificate = '', key = '', serverName = '', user = '', options } = draft
   return { engine, endpoints: endpoints.join(', '), security, ca, certificate, key, serverName, user, isPasswordHeld: hasPassword, options: { ...options } }
 }
 
-export const EMPTY_FORM: AttachForm = { name: '', via: '', sshConfig: '', password: '', secondPassword: '', ...fieldsOf({ draft: {}, hasPassword: false }) }
+export const EMPTY_FORM: AttachForm = { name: '', via: '', sshConfig: '', password: '', secondPassword: '', dbUser: '', dbPassword: '', ...fieldsOf({ draft: {}, hasPassword: false }) }
 
 /** What is wrong with a field: a key of attach.errors, with the text it is about. */
 export interface FormError {
   readonly key: 'endpoints' | 'endpoint' | 'scheme' | 'many' | 'pair' | 'pem' | 'user'
   readonly text?: string
 }
-export type FormErrors = Partial<Record<'endpoints' | 'ca' | 'certificate' | 'key' | 'user', FormError>>
+export type FormErrors = Partial<Record<'endpoints' | 'ca' | 'certificate' | 'key' | 'user' | 'dbUser', FormError>>
 
 const ENDPOINTS_MAX = 64
 
@@ -69,6 +72,7 @@ export function errorsOf(form: AttachForm, engine: EngineDescription | undefined
     if ((form.certificate.trim() === '') !== (form.key.trim() === '')) errors[form.key.trim() === '' ? 'key' : 'certificate'] = { key: 'pair' }
   }
   if (engine?.fields.includes('user') && engine.defaultUser === undefined && hasPassword(form) && form.user.trim() === '') errors.user = { key: 'user' }
+  if (engine?.takesDbAuth && form.dbPassword !== '' && form.dbUser.trim() === '') errors.dbUser = { key: 'user' }
   return errors
 }
 
@@ -88,6 +92,7 @@ export function targetOf(form: AttachForm, engine: EngineDescription | undefined
       ...filled(fields.flatMap((field) => (field === 'password' ? [] : [[field, form[field]]]))), ...(Object.keys(options).length > 0 && { options }),
       ...(fields.includes('password') && hasPassword(form) && { password: form.isPasswordHeld ? '' : form.password }),
       ...(engine?.secondPassword !== undefined && form.secondPassword !== '' && { secondPassword: form.secondPassword }),
+      ...(engine?.takesDbAuth && { ...filled([['dbUser', form.dbUser]]), dbPassword: form.dbPassword }),
     }, engine?.defaultUser),
     ...wayOf(form),
   }
@@ -98,7 +103,8 @@ export const usualName = (form: AttachForm): string =>
   [form.engine, form.via.trim() || endpointsOf(form.endpoints)[0]?.replace(/:\d+$/, '')].filter(Boolean).join('-').slice(0, CLUSTER_NAME_CHARACTERS_MAX)
 
 /** The form for a target that is already known; its secrets are not in it. */
-export const formOf = ({ engine = '', endpoints, via = '', sshConfig = '', tls, auth, options }: Target): AttachForm => ({
+export const formOf = ({ engine = '', endpoints, via = '', sshConfig = '', tls, auth, dbAuth, options }: Target): AttachForm => ({
   ...EMPTY_FORM, engine, endpoints: endpoints.join(', '), via, sshConfig, security: tls ? (tls.verify ?? 'full') : 'plain',
   ca: tls?.ca ?? '', certificate: tls?.certificate ?? '', key: tls?.key ?? '', serverName: tls?.serverName ?? '', user: auth?.user ?? '', options: { ...options },
+  dbUser: dbAuth?.user ?? '',
 })

@@ -17,6 +17,8 @@ export default {
   ca: 'Certificate authority', caHint: 'PEM, or the path of a file. Left empty, the authorities of this system are used.', certificate: 'Client certificate', key: 'Client key', pemHint: 'PEM, or the path of a file',
   serverName: 'Server name', serverNameHint: 'Where the certificate names another host', choose: 'Choose a file', chosen: '{name} was read.',
   user: 'User', password: 'Password', held: 'The pasted password is used.', replace: 'Enter another',
+  dbUser: 'Database user', dbPassword: 'Database password',
+  dbUserHint: 'Optional. With it, each member’s database is queried too.',
   secrets: { system: 'Secrets are kept in the secret store of this system.', 'memory-only': 'This system has no secret store: secrets are kept in memory and asked for again after a restart.' },
   test: 'Test connection', attach: 'Attach', cancel: 'Cancel', save: 'Save credentials',
   report: {

@@ -19,6 +19,8 @@ export default {
   ca: '证书颁发机构', caHint: 'PEM 或文件路径。留空则使用本系统信任的颁发机构。', certificate: '客户端证书', key: '客户端私钥', pemHint: 'PEM 或文件路径',
   serverName: '服务器名称', serverNameHint: '当证书上的主机名不同时填写', choose: '选择文件', chosen: '已读取 {name}。',
   user: '用户名', password: '密码', held: '使用粘贴的密码。', replace: '改用其他密码',
+  dbUser: '数据库用户', dbPassword: '数据库密码',
+  dbUserHint: '可选。填写后还会查询每个成员的数据库。',
   secrets: { system: '密钥保存在本系统的密钥存储中。', 'memory-only': '本系统没有密钥存储：密钥仅保存在内存中，重启后需要重新输入。' },
   test: '测试连接', attach: '接入', cancel: '取消', save: '保存凭据',
   report: {
