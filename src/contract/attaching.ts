@@ -27,6 +27,9 @@ export interface Draft extends Readonly<Partial<Record<TargetField, string>>> {
 
 /** A password without a user is that of `defaultUser`. A CA that is given is always used: a mode that verifies nothing then verifies the issuer, as in libpq. */
 export function targetOfDraft(draft: Draft, defaultUser?: string): Target {
+  const { ca: given, ...rest } = draft
+  // From libpq 16, this word means the system's authorities, and implies full verification.
+  if (given === 'system') return targetOfDraft({ ...rest, security: 'full' }, defaultUser)
   const { engine, endpoints = [], security = 'plain', ca = null, certificate = null, key = null, serverName = null, password, secondPassword, options } = draft
   const user = draft.user ?? ((password ?? secondPassword) === undefined ? undefined : defaultUser)
   const verify = security === 'none' && ca !== null ? 'ca' : security

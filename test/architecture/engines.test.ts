@@ -20,13 +20,15 @@ it('no file outside the folders of the engines names one', () => {
   expect([nameIn("const hint = 'Write etcd://host'"), nameIn('/** As etcd does. */ const resetCd = 1')]).toEqual(['etcd', undefined])
 })
 
-describe.each(ENGINES)('$name', ({ id, rules }) => {
+describe.each(ENGINES)('$name', ({ id, rules, takesDbAuth }) => {
   it('has a README', () => expect(read(`${FOLDER}/${id}/README.md`)).toMatch(/tried/i))
 
   it('has rules of its own, each with a source and the same parameters in both languages', () => {
     expect(new Set(rules.map(({ code }) => code)).size).toBe(rules.length)
     for (const { code, source, limit, words } of rules) {
-      expect(code).toMatch(new RegExp(`^${id}\\.[a-z-]+$`))
+      // An engine that manages databases also lists rules of their engine.
+      const lenders = takesDbAuth ? ENGINES.filter((each) => each.rules.some((rule) => rule.words === words)) : []
+      expect(code).toMatch(new RegExp(`^(${[id, ...lenders.map((each) => each.id)].join('|')})\\.[a-z-]+$`))
       expect(source, code).not.toBe('')
       const given = ['name', 'subject', 'detail', 'reporters', 'reporting', 'answering', ...(limit?.unit === 'ms' ? ['valueMs', 'limitMs'] : limit === null ? ['value'] : ['value', 'limit'])]
       expect(given, code).toEqual(expect.arrayContaining(placeholders(words.en.says)))

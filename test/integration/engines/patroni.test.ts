@@ -6,7 +6,7 @@ import { watch } from './support/watched'
 
 describe.skipIf(!patroniInstalled())('Patroni', () => {
   test('one address shows three members as patronictl and psql do; a standby hangs, and the primary is killed', async () => {
-    const cluster = await PatroniCluster.start()
+    const cluster = await PatroniCluster.start({ hasLogin: true })
     onTestFinished(() => cluster.close())
     const watched = await watch(cluster.target())
     const leader = await cluster.leader()
@@ -20,6 +20,10 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     })
     expect(moment.observations.toSorted((one, other) => one.name.localeCompare(other.name)).map(({ name, groups: [group] }) => [name, group?.role, group?.fence])).toEqual(
       rows.map(({ Member, Role, TL }) => [Member, Role === 'Leader' ? 'primary' : 'standby', { kind: 'pg-timeline', value: BigInt(TL) }]))
+    await watched.untilSeen('the slots and metrics of PostgreSQL', (seen) => {
+      const primary = seen.moment.observations.find(({ name }) => name === leader)
+      return primary?.clientAddress === cluster.databaseOf(leader) && primary.groups[0]?.slots?.length === 2 && primary.metrics?.['postgres.xid-age'] !== undefined
+    })
     await watched.untilWell()
 
     const [standby = ''] = await cluster.standbys()

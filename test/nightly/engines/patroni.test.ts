@@ -1,6 +1,10 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { PatroniCluster, patroniInstalled } from '../../integration/engines/support/patroni'
+import { positionLabel } from '../../../src/core/observation'
+import { openCanary } from '../../../src/main/console/engines/patroni'
+import { CANARY_TABLE } from '../../../src/main/console/engines/postgres/description'
+import { MONITOR, PatroniCluster, patroniInstalled } from '../../integration/engines/support/patroni'
 import { Relays } from '../../integration/engines/support/relays'
+import { PATIENCE_MS } from '../../integration/engines/support/servers'
 import { watch, type Seen } from '../../integration/engines/support/watched'
 import { runHere } from '../../integration/support/command-here'
 import { makeCertificates } from '../../integration/support/etcd-cluster'
@@ -44,6 +48,35 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     await watched.untilWell()
   })
 
+  test('an immediate switchover is marked as planned, and the new primary tells where it forked', async () => {
+    const watched = await watchedWell()
+    const [leader, [candidate = '']] = [await cluster.leader(), await cluster.standbys()]
+    await Promise.all([
+      cluster.call('POST', '/switchover', { leader, candidate }),
+      watched.untilSeen('the mark', ({ moment }) => moment.observations.some(({ isSwitchingOver }) => isSwitchingOver)),
+    ])
+    const forkOf = ({ moment }: Seen) => moment.observations.find(({ name }) => name === candidate)?.groups[0]?.forkedAt
+    const fork = forkOf(await watched.untilSeen('the fork', (seen) => forkOf(seen) !== undefined))
+    const history = await cluster.sql(candidate, `select pg_read_file('pg_wal/00000002.history')`)
+    expect([fork && positionLabel(fork), fork?.lineage]).toEqual([history.split('\t')[1], expect.stringMatching(/^\d+\/1$/)])
+    await watched.untilWell()
+  })
+
+  test('the canary writes to the leader, and a login without the grant is an error', async () => {
+    const leader = await cluster.leader()
+    await cluster.sql(leader, `create table ${CANARY_TABLE} (id int primary key, written_at timestamptz)`)
+    const canary = await openCanary({ endpoint: cluster.endpointOf(leader), clientAddress: cluster.databaseOf(leader) }, { tls: null, auth: MONITOR, tunnel: null })
+    onTestFinished(() => canary.close())
+    await expect(canary.write()).rejects.toThrow('permission denied')
+    await cluster.sql(leader, `grant select, insert, update on ${CANARY_TABLE} to ${MONITOR.user}`)
+    expect(await canary.write()).toBeNull()
+    await cluster.sql(leader, 'alter system set default_transaction_read_only = on')
+    await cluster.sql(leader, 'select pg_reload_conf()')
+    await expect.poll(() => canary.write(), { timeout: PATIENCE_MS }).toContain('read-only')
+    await cluster.sql(leader, 'alter system reset default_transaction_read_only')
+    await cluster.sql(leader, 'select pg_reload_conf()')
+  })
+
   test('without its standbys synchronous mode becomes asynchronous, and strict mode stops writes; they stay known', async () => {
     const watched = await watchedWell()
     await cluster.call('PATCH', '/config', { synchronous_mode: true })
@@ -83,8 +116,8 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     const watched = await watchedWell()
     const leader = await cluster.leader()
     await watched.untilSeen('that all know the holder', ({ moment }) => moment.observations.every(({ extras }) => extras['lockHolder'] === leader))
-    cluster.killPatroniAlone(leader)
-    await watched.untilSaid(new RegExp(`^Writes go on\\..* ${leader} has lost the lock, and its PostgreSQL runs on without Patroni\\.`))
+    cluster.signalPatroni(leader, 'SIGKILL')
+    await watched.untilSeen('two primaries', having('patroni.unguarded-primary', 'two-primaries'))
     expect(await cluster.sql(leader, 'select pg_is_in_recovery()')).toBe('f')
     await cluster.servers.kill(leader)
     await watched.untilSeen('that it has ended', (seen) => !having('patroni.unguarded-primary')(seen))

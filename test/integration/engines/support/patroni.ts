@@ -2,13 +2,19 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import type { Target } from '../../../../src/contract/engines'
 import { present } from '../../../../src/core/base'
+import { orAfter } from '../../../../src/main/console/time/or-after'
 import { EtcdTestCluster, type EtcdFiles } from '../../support/etcd-cluster'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { installed, PATIENCE_MS, Servers } from './servers'
+import { chosenPrograms } from './versions'
 
 const POSTGRES = '/usr/lib/postgresql'
-const BINARIES = `${POSTGRES}/${(existsSync(POSTGRES) ? readdirSync(POSTGRES) : []).sort((one, other) => Number(other) - Number(one))[0] ?? '15'}/bin`
+const NEWEST = (existsSync(POSTGRES) ? readdirSync(POSTGRES) : []).sort((one, other) => Number(other) - Number(one))[0] ?? '15'
+const BINARIES = chosenPrograms('postgresql') ?? `${POSTGRES}/${NEWEST}/bin`
+export const MONITOR = { user: 'quorate', password: 'change-me' }
+/** A write that takes longer counts as blocked. */
+const WRITE_TIMEOUT_MS = 3_000
 const SCOPE = 'shop'
 /** Patroni detaches PostgreSQL. This parent adopts it (PR_SET_CHILD_SUBREAPER), so that a member is one tree of processes. */
 const KEEPER = `
@@ -22,6 +28,8 @@ export const patroniInstalled = (): boolean => installed('patroni postgresql etc
 export interface PatroniOptions {
   /** The REST API speaks TLS, and asks for client certificates. Only p1 is started. */
   readonly tls?: EtcdFiles
+  /** The target has a database login. */
+  readonly hasLogin?: boolean
   /** Where a member reaches the port of the store. Left out: directly. */
   readonly through?: (name: string, port: number) => Promise<number>
 }
@@ -38,17 +46,20 @@ export class PatroniCluster {
   readonly servers = new Servers('patroni', 'postgres')
   readonly store: EtcdTestCluster
   readonly #ports = new Map<string, { readonly api: number; readonly database: number }>()
+  readonly #hasLogin: boolean
 
-  private constructor(store: EtcdTestCluster) {
+  private constructor(store: EtcdTestCluster, hasLogin: boolean) {
     this.store = store
+    this.#hasLogin = hasLogin
   }
 
   static async start(options: PatroniOptions = {}): Promise<PatroniCluster> {
-    const cluster = new PatroniCluster(await EtcdTestCluster.start({ members: 1 }))
+    const cluster = new PatroniCluster(await EtcdTestCluster.start({ members: 1 }), options.hasLogin ?? false)
     try {
       const names = options.tls === undefined ? ['p1', 'p2', 'p3'] : ['p1']
       for (const name of names) await cluster.#start(name, options)
       await until('all members to run', PATIENCE_MS, () => names.every((name) => cluster.stored(`members/${name}`).includes('"state":"running"')))
+      await cluster.sql(await cluster.leader(), `create table written (); create role ${MONITOR.user} login password '${MONITOR.password}' in role pg_monitor`)
     } catch (error) {
       await cluster.close()
       throw error
@@ -61,7 +72,11 @@ export class PatroniCluster {
   }
 
   target(): Target {
-    return { engine: 'patroni', endpoints: [this.endpointOf('p1')], tls: null, auth: null }
+    return { engine: 'patroni', endpoints: [this.endpointOf('p1')], tls: null, auth: null, ...(this.#hasLogin && { dbAuth: MONITOR }) }
+  }
+
+  databaseOf(name: string): string {
+    return `127.0.0.1:${this.#portsOf(name).database}`
   }
 
   /** A key of the cluster in the store; empty if there is none. */
@@ -92,9 +107,23 @@ export class PatroniCluster {
     if (!answer.ok) throw new Error(`${method} ${path}: ${await answer.text()}`)
   }
 
-  /** SIGKILL for Patroni, and not for its PostgreSQL. */
-  killPatroniAlone(name: string): void {
-    process.kill(Number([...this.servers.logOf(name).matchAll(/^Patroni is process (\d+)/gm)].at(-1)?.[1]), 'SIGKILL')
+  /** A signal for Patroni, and not for its PostgreSQL. */
+  signalPatroni(name: string, signal: NodeJS.Signals): void {
+    process.kill(Number([...this.servers.logOf(name).matchAll(/^Patroni is process (\d+)/gm)].at(-1)?.[1]), signal)
+  }
+
+  async setTags(name: string, tags: object): Promise<void> {
+    const file = `${name}.yml`
+    this.servers.file(file, JSON.stringify({ ...JSON.parse(readFileSync(`${this.servers.directory}/${file}`, 'utf8')) as object, tags }))
+    this.signalPatroni(name, 'SIGHUP')
+    const told = (): object => (JSON.parse(this.stored(`members/${name}`) || '{}') as { tags?: object }).tags ?? {}
+    await until(`the tags of ${name}`, PATIENCE_MS, () => JSON.stringify(told()) === JSON.stringify(tags))
+  }
+
+  /** Whether any member commits an INSERT. */
+  async takesWrite(): Promise<boolean> {
+    const commits = (name: string) => this.sql(name, 'insert into written default values').then(() => true, () => false)
+    return (await Promise.all([...this.#ports.keys()].map((name) => orAfter(commits(name), WRITE_TIMEOUT_MS, false)))).includes(true)
   }
 
   async breakOne(): Promise<void> {
@@ -129,6 +158,7 @@ export class PatroniCluster {
       postgresql: {
         listen: `127.0.0.1:${database}`, connect_address: `127.0.0.1:${database}`, data_dir: `${folder}/data`, bin_dir: BINARIES, pgpass: `${folder}/pgpass`,
         authentication: { superuser: { username: 'postgres' }, replication: { username: 'replicator', password: 'replicates' } },
+        pg_hba: [`host all ${MONITOR.user} all scram-sha-256`, 'host all all all trust', 'host replication all all trust'],
         parameters: { unix_socket_directories: '' }, basebackup: [{ checkpoint: 'fast' }, 'no-sync'],
       },
     }))])

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { memberPlayedBy } from '../played.fixture'
 import { primary, standby } from './answers.fixture'
-import { connect } from './index'
+import { connect, storeKeys } from './index'
 
 /** Its store hangs, so only /patroni is answered. */
 async function answerTo(own: string, status = 200) {
@@ -58,4 +58,8 @@ test.each([
   ['', 403, 'no-rights'],
 ])('what cannot be used is told: %#', async (own, status, code) => {
   expect(await answerTo(own, status)).toMatchObject({ trouble: { code } })
+})
+
+test('the key in the store follows from the id of the cluster', () => {
+  expect([storeKeys('my shop 7723'), storeKeys('shop')]).toEqual([{ key: '/service/my shop/initialize', value: '7723' }, null])
 })

@@ -1,4 +1,4 @@
-/** Patroni publishes no alert rules. The one limit that is its own is the lag beyond which it promotes no standby. */
+/** Patroni publishes no alert rules. Its one limit, the lag beyond which it promotes no standby, is read from the cluster. */
 import type { EngineRule } from '../../../../contract/engines'
 
 export const RULES: readonly EngineRule[] = [{
@@ -18,11 +18,79 @@ export const RULES: readonly EngineRule[] = [{
   words: {
     en: {
       title: 'Old primary runs without Patroni', says: '{subject} has lost the lock, and its PostgreSQL runs on without Patroni. It may still take writes.',
-      cause: 'Patroni was killed or hangs, so nothing has demoted its PostgreSQL.', advice: 'Stop that PostgreSQL, or start its Patroni again. A watchdog prevents this.',
+      cause: 'Patroni was killed or hangs, so nothing has demoted its PostgreSQL.', advice: 'Start its Patroni again. If another member has been promoted, stop that PostgreSQL at once. A watchdog prevents this.',
     },
     'zh-CN': {
       title: '旧主节点脱离 Patroni 运行', says: '{subject} 已失去锁，但它的 PostgreSQL 仍在脱离 Patroni 运行，可能还在接受写入。',
-      cause: 'Patroni 被杀死或已挂起，因此它的 PostgreSQL 没有被降级。', advice: '停止该 PostgreSQL，或重新启动它的 Patroni。看门狗可以防止这种情况。',
+      cause: 'Patroni 被杀死或已挂起，因此它的 PostgreSQL 没有被降级。', advice: '重新启动它的 Patroni。如果已有其他成员被提升，请立即停止该 PostgreSQL。看门狗可以防止这种情况。',
+    },
+  },
+}, {
+  code: 'patroni.api-silent', severity: 'warning', limit: null, pendingForMs: 10_000, source: 'Quorate',
+  words: {
+    en: {
+      title: 'Patroni does not answer', says: 'Patroni on {name} does not answer, but its PostgreSQL runs.',
+      cause: 'Patroni was stopped, hangs, or its REST API cannot be reached from here.',
+      advice: 'Start Patroni there, or check the route to its REST API. Leave PostgreSQL running, and resume a paused cluster only when Patroni is back.',
+    },
+    'zh-CN': {
+      title: 'Patroni 没有响应', says: '{name} 上的 Patroni 没有响应，但它的 PostgreSQL 仍在运行。',
+      cause: 'Patroni 已停止、已挂起，或从本机无法访问其 REST API。',
+      advice: '启动该成员的 Patroni，或检查到其 REST API 的网络。请让 PostgreSQL 继续运行；若集群已暂停，等 Patroni 恢复后再执行 resume。',
+    },
+  },
+}, {
+  code: 'patroni.read-only', severity: 'critical', limit: null, pendingForMs: 2_000, source: 'Quorate',
+  words: {
+    en: {
+      title: 'Primary is configured read-only', says: 'The dynamic configuration makes transactions on {name} read-only.',
+      cause: 'postgresql.parameters has default_transaction_read_only on.', advice: 'Find out why it was set, then remove it with patronictl edit-config.',
+    },
+    'zh-CN': {
+      title: '主节点被配置为只读', says: '动态配置使 {name} 上的事务成为只读。',
+      cause: 'postgresql.parameters 中开启了 default_transaction_read_only。', advice: '先查明设置的原因，再用 patronictl edit-config 将其移除。',
+    },
+  },
+}, {
+  code: 'patroni.confirmation-unknown', severity: 'warning', limit: null, pendingForMs: 10_000, isEffect: true, source: 'Quorate',
+  words: {
+    en: {
+      title: 'Commits may be blocked', says: 'Commits of {name} wait for a standby, and Patroni cannot tell whether one confirms them.',
+      cause: 'Patroni does not answer on the primary or on its synchronous standby.',
+      advice: 'Look for the wait event SyncRep in pg_stat_activity. With a database login, Quorate reads that itself.',
+    },
+    'zh-CN': {
+      title: '提交可能被阻塞', says: '{name} 的提交要等待备库，而 Patroni 无法说明是否有备库在确认。',
+      cause: '主节点或其同步备库上的 Patroni 没有响应。',
+      advice: '在 pg_stat_activity 中查看等待事件 SyncRep。提供数据库登录后，Quorate 会自行读取。',
+    },
+  },
+}, {
+  code: 'patroni.db-login', severity: 'warning', limit: null, pendingForMs: 10_000, source: 'Quorate',
+  words: {
+    en: {
+      title: 'PostgreSQL cannot be queried', says: 'Only Patroni is read on {reporters}, not PostgreSQL: {detail}',
+      cause: 'The database login is refused, or postgresql.connect_address cannot be reached from here.',
+      advice: 'Check the user, its role pg_monitor, pg_hba.conf and sslmode. Until then slots and the write refusals of PostgreSQL are not seen.',
+    },
+    'zh-CN': {
+      title: '无法查询 PostgreSQL', says: '在 {reporters} 上只读取了 Patroni，未能读取 PostgreSQL：{detail}',
+      cause: '数据库登录被拒绝，或从本机无法访问 postgresql.connect_address。',
+      advice: '检查用户、其 pg_monitor 角色、pg_hba.conf 和 sslmode。在此之前看不到复制槽，也看不到 PostgreSQL 拒绝写入。',
+    },
+  },
+}, {
+  code: 'patroni.db-password', severity: 'warning', limit: null, pendingForMs: 0, source: 'Quorate',
+  words: {
+    en: {
+      title: 'Database password is missing', says: 'The database password is missing, so only Patroni is read, not PostgreSQL.',
+      cause: 'None was given, or this machine has no secret store and the console has restarted.',
+      advice: 'Enter it again under the credentials of the cluster, or give it with --db-password-file.',
+    },
+    'zh-CN': {
+      title: '缺少数据库密码', says: '缺少数据库密码，因此只读取了 Patroni，未读取 PostgreSQL。',
+      cause: '未提供密码，或本机没有密钥存储且控制台已重启。',
+      advice: '在集群的凭据中重新输入，或通过 --db-password-file 提供。',
     },
   },
 }, {
@@ -62,15 +130,15 @@ export const RULES: readonly EngineRule[] = [{
     },
   },
 }, {
-  code: 'patroni.too-far-behind', severity: 'warning', limit: { value: 1_024 ** 2, unit: 'bytes' }, pendingForMs: 60_000, source: 'Patroni, maximum_lag_on_failover',
+  code: 'patroni.too-far-behind', severity: 'warning', limit: null, pendingForMs: 10_000, source: 'Patroni, maximum_lag_on_failover',
   words: {
     en: {
-      title: 'Too far behind to take over', says: '{name} is {value} behind by the word of the store; the limit is {limit}.',
-      cause: 'The standby is slow, or gets no WAL.', advice: 'Look at its link and its disk. Set this limit to maximum_lag_on_failover: beyond that Patroni does not promote it.',
+      title: 'Too far behind to take over', says: '{name} is too far behind for Patroni to promote it ({detail}).',
+      cause: 'The standby is slow, or gets no WAL.', advice: 'Look at its link, its disk and its WAL receiver. Patroni promotes it again once it is within maximum_lag_on_failover.',
     },
     'zh-CN': {
-      title: '落后太多，无法接管', says: '据配置存储记录，{name} 落后 {value}；上限为 {limit}。',
-      cause: '备库较慢，或收不到 WAL。', advice: '查看它的链路和磁盘。请将此上限设为 maximum_lag_on_failover：超过该值 Patroni 不会提升它。',
+      title: '落后太多，无法接管', says: '{name} 落后太多，Patroni 不会提升它（{detail}）。',
+      cause: '备库较慢，或收不到 WAL。', advice: '查看它的链路、磁盘和 WAL 接收进程。落后量回到 maximum_lag_on_failover 以内后，Patroni 才会再提升它。',
     },
   },
 }, {
@@ -122,7 +190,7 @@ export const RULES: readonly EngineRule[] = [{
     },
   },
 }, {
-  code: 'patroni.standby-cluster', severity: 'info', limit: null, pendingForMs: 3_600_000, source: 'Quorate',
+  code: 'patroni.standby-cluster', severity: 'info', limit: null, pendingForMs: 3_600_000, isLayout: true, source: 'Quorate',
   words: {
     en: {
       title: 'Standby cluster', says: '{name} leads a standby cluster: it replays another cluster, and takes no writes of clients.',

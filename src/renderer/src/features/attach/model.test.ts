@@ -25,6 +25,10 @@ describe('TLS', () => {
     expect(errorsOf(form({ security: 'full', certificate: PEM, key: '/home/me/key.pem' }), KV)).toEqual({})
   })
   it('wants PEM text or a full path', () => expect(errorsOf(form({ security: 'full', ca: 'ca.pem' }), KV)).toEqual({ ca: { key: 'pem' } }))
+  it('takes "system" for the authorities of the system, with full verification', () => {
+    const filled = form({ security: 'none', ca: 'system' })
+    expect([errorsOf(filled, KV), targetOf(filled, KV).tls]).toEqual([{}, { ca: null, certificate: null, key: null, serverName: null }])
+  })
   it('is not sent where plain was chosen, even if fields were filled before', () => expect(targetOf(form({ ca: PEM }), KV).tls).toBeNull())
 })
 

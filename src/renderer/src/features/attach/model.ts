@@ -68,7 +68,10 @@ export function errorsOf(form: AttachForm, engine: EngineDescription | undefined
   const endpoints = endpointError(form.endpoints)
   if (endpoints) errors.endpoints = endpoints
   if (form.security !== 'plain') {
-    for (const field of ['ca', 'certificate', 'key'] as const) if (form[field].trim() !== '' && !isPemOrPath(form[field].trim())) errors[field] = { key: 'pem' }
+    for (const field of ['ca', 'certificate', 'key'] as const) {
+      const text = form[field].trim()
+      if (text !== '' && !isPemOrPath(text) && !(field === 'ca' && text === 'system')) errors[field] = { key: 'pem' }
+    }
     if ((form.certificate.trim() === '') !== (form.key.trim() === '')) errors[form.key.trim() === '' ? 'key' : 'certificate'] = { key: 'pair' }
   }
   if (engine?.fields.includes('user') && engine.defaultUser === undefined && hasPassword(form) && form.user.trim() === '') errors.user = { key: 'user' }
