@@ -86,10 +86,10 @@ agreement<Nats>('NATS', {
     name: 'the file store of every server is full', writes: 'refused', says: /file store/, alerts: ['nats.file-store-full'], passing: ELECTION,
     arrange: (cluster) => fill(cluster, 'ORDERS', LARGE),
   }, {
-    name: 'a server in lame duck mode', writes: 'accepted', canLose: 0, says: /lame duck/, alerts: [], passing: ELECTION,
+    name: 'a server in lame duck mode', writes: 'accepted', canLose: 0, says: /lame duck/, alerts: ['nats.lame-duck'], passing: ELECTION,
     arrange: async (cluster) => cluster.enterLameDuckMode(leaving(await leaderOf(cluster, 'ORDERS'))),
   }, {
-    name: 'a server comes back without JetStream', writes: 'accepted', canLose: 0, says: /JetStream/, alerts: ['nats.jetstream-off'], passing: ['node-failed', ...ELECTION],
+    name: 'a server comes back without JetStream', writes: 'accepted', canLose: 0, says: /JetStream/, alerts: ['nats.jetstream-off', 'nats.replica-silent'], passing: ['node-failed', ...ELECTION],
     async arrange(cluster) {
       await cluster.servers.kill('n3')
       cluster.run('n3', { hasJetStream: false })

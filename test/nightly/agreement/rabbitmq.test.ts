@@ -33,7 +33,7 @@ const leaderOfOrders = async (cluster: RabbitMq): Promise<string> =>
   ((await cluster.api('GET', 'queues/%2F/orders?disable_stats=true')) as { leader: string }).leader
 
 const OF_CURRENT: Situation<RabbitMq>[] = [{
-  name: 'two of three members are non-voters', writes: 'accepted', canLose: 0, says: /non_voter/, alerts: [], passing: ['rabbitmq.single-member'],
+  name: 'two of three members are non-voters', writes: 'accepted', canLose: 0, says: /non_voter/, alerts: ['cannot-take-over'], passing: ['rabbitmq.single-member'],
   async arrange(cluster) {
     await declare(cluster, 'young', { 'x-quorum-initial-group-size': 1 })
     await evaluate(cluster, FIRST, `[rabbit_quorum_queue:add_member(<<"/">>, <<"young">>, N, non_voter, 5000) || N <- ['${SECOND}', '${THIRD}']].`)

@@ -85,7 +85,7 @@ function metaNames({ leader, size = 0 }: Told, self: string, known: readonly Kno
 /** A server knows why it cannot lead itself. Only a leader knows which replicas lack messages. */
 function ineligibleIn({ leader, replicas, fullStore }: Told, { self, isLameDuck }: Server): Ineligibility[] {
   if (leader !== self) {
-    if (isLameDuck) return [{ memberId: idOfName(self), reason: 'paused', setting: 'lame duck mode' }]
+    if (isLameDuck) return [{ memberId: idOfName(self), reason: 'unhealthy', setting: 'lame duck mode' }]
     return fullStore === undefined ? [] : [{ memberId: idOfName(self), reason: 'unhealthy', setting: SETTING_OF[fullStore] }]
   }
   return replicas.flatMap((replica): Ineligibility[] => {
@@ -117,13 +117,13 @@ function draftOf(told: Told, server: Server, kept: KeptGroups): GroupDraft {
   }
 }
 
-/** Leaders and their followers hear each other once a second. */
+/** Leaders and their followers hear each other once a second. Any server knows that another has gone offline. */
 function peerStatusIn(all: readonly Told[], self: string): Streaming['peerStatus'] {
   const status = new Map<string, 'up' | 'down'>()
   for (const { leader, replicas } of all) {
     for (const replica of replicas) {
       const isHeard = leader === self || leader === replica.name
-      if (!isHeard || replica.name === self || NAMELESS.test(replica.name) || status.get(replica.name) === 'up') continue
+      if (!(isHeard || replica.offline === true) || replica.name === self || NAMELESS.test(replica.name) || status.get(replica.name) === 'up') continue
       if (replica.offline === true || silentMsOf(replica) > SILENT_AFTER_MS) status.set(replica.name, 'down')
       else if (replica.active > 0n) status.set(replica.name, 'up')
     }
@@ -148,9 +148,13 @@ function limitReadings(jsz: Jsz, all: readonly Told[], self: string): Reading[] 
 }
 
 /** The groups that a server had when JetStream was switched off: it takes part in none, and no longer lists them. */
-export const withoutJetStream = (groups: readonly GroupObservation[]): GroupObservation[] => groups.map(({ groupId, kind = 'stream' }) => ({
-  groupId, kind, role: NOT_REPORTED, leaderId: null, fence: NOT_REPORTED, members: NOT_REPORTED, log: logWith({}), peers: [], writesRefused: 'nats.jetstream-off',
-}))
+export function withoutJetStream(groups: readonly GroupObservation[], self: string): GroupObservation[] {
+  const word = {
+    role: NOT_REPORTED, leaderId: NOT_REPORTED, fence: NOT_REPORTED, members: NOT_REPORTED, log: logWith({}), peers: [],
+    writesRefused: 'nats.jetstream-off', ineligible: [{ memberId: idOfName(self), reason: 'unhealthy', setting: 'JetStream disabled' }],
+  } as const
+  return groups.map(({ groupId, kind = 'stream' }) => ({ groupId, kind, ...word }))
+}
 
 export interface Streaming {
   readonly groups: readonly GroupObservation[]

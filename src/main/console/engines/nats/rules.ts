@@ -74,7 +74,7 @@ export const RULES: readonly EngineRule[] = [{
     },
   },
 }, {
-  code: 'nats.lame-duck', severity: 'info', limit: null, isLayout: true, pendingForMs: 0, source: 'Quorate',
+  code: 'nats.lame-duck', severity: 'warning', limit: null, pendingForMs: 10_000, source: 'Quorate',
   words: {
     en: {
       title: 'Lame duck mode', says: '{name} is in lame duck mode and about to shut down.',

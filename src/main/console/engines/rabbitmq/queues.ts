@@ -200,10 +200,11 @@ export class QueueGroups {
     const { stopped = [], nonVoters = [] } = checkOf(queue, pages) ?? {}
     if (isStoppedHere(queue, own, pages)) {
       const running = queue.online.filter((name) => name !== pages.self && !stopped.includes(name))
-      return { role: NOT_REPORTED, leaderId: null, ...(running.length <= queue.members.length / 2 && { writesRefused: 'rabbitmq.majority-stopped' }) }
+      return running.length <= queue.members.length / 2
+        ? { role: NOT_REPORTED, leaderId: null, writesRefused: 'rabbitmq.majority-stopped' }
+        : { role: NOT_REPORTED, leaderId: NOT_REPORTED, ineligible: [{ memberId: idOfName(pages.self), reason: 'unhealthy', setting: 'noproc' }] }
     }
-    const ineligible = nonVoters.map(([name, setting]): Ineligibility => (
-      { memberId: idOfName(name), reason: setting === 'promotable' ? 'syncing' : 'configuration', setting }))
+    const ineligible = nonVoters.map(([name, setting]): Ineligibility => ({ memberId: idOfName(name), reason: 'syncing', setting }))
     return { ...wordOf(reign, queue, own, pages), ineligible }
   }
 
