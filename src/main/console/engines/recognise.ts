@@ -7,7 +7,7 @@ import type { Expected } from './engine'
 import { Line } from './line'
 import type { TlsMaterial } from './pem'
 import type { Tunnel } from './ports'
-import { greetingOf, questionOf, splitEndpoint } from './transport'
+import { greetingOf, mysqlIn, questionOf, splitEndpoint, unsupported } from './transport'
 import { fromSocket, fromTunnel, timedOut, type Trouble } from './trouble'
 
 /** How long a server may take to speak by itself. One that is slower is still heard in the next round. */
@@ -20,13 +20,15 @@ export interface Answering {
   /** Null if the port answers as none of the engines. */
   readonly engine: Expected | null
   readonly isSecure: boolean
-  /** Why nobody was asked; null if the port took a connection. */
+  /** Why nobody was asked, or that the server is known and not supported; else null. */
   readonly trouble: Trouble | null
 }
 
 /** What one connection brought. */
 interface Heard {
   engine: Expected | null
+  /** The name and version, if MySQL has greeted. */
+  mysql: string | null
   kind: ReturnType<typeof greetingOf>['kind']
   isConnected: boolean
   speaksTls: boolean
@@ -38,7 +40,7 @@ const speaksHttp = ({ greeting }: Expected): boolean => 'path' in greeting
 
 /** Greets as `asked` expects it, or only listens. A decisive answer closes the line, and so ends the other questions of its round. */
 function hear(line: Line, asked: Expected | null, engines: readonly Expected[]): Promise<Heard> {
-  const heard: Heard = { engine: null, kind: 'silent', isConnected: false, speaksTls: false, error: null }
+  const heard: Heard = { engine: null, mysql: null, kind: 'silent', isConnected: false, speaksTls: false, error: null }
   const candidates = engines.filter((each) => asked === null || each === asked || speaksFirst(each))
   const plain = line.plain().once('connect', () => { heard.isConnected = true })
   const socket = line.tlsOptions === null ? plain : line.secure(plain).once('secureConnect', () => { heard.speaksTls = true })
@@ -47,8 +49,9 @@ function hear(line: Line, asked: Expected | null, engines: readonly Expected[]):
   socket.on('data', (part: Buffer) => {
     bytes = Buffer.concat([bytes, part])
     heard.engine = candidates.find((each) => greetingOf(bytes, each).kind === 'expected') ?? null
+    heard.mysql = mysqlIn(bytes)
     heard.kind = asked === null ? 'other' : greetingOf(bytes, asked).kind
-    if (heard.engine !== null || heard.kind === 'expects-tls' || (heard.kind === 'http' && asked !== null && !speaksHttp(asked))) line.close()
+    if (heard.engine !== null || heard.mysql !== null || heard.kind === 'expects-tls' || (heard.kind === 'http' && asked !== null && !speaksHttp(asked))) line.close()
     else if (bytes.length > ANSWER_BYTES_MAX) socket.destroy()
   })
   socket.on('error', (error: NodeJS.ErrnoException) => {
@@ -73,7 +76,7 @@ async function askInRounds(endpoint: string, tls: TlsMaterial | null, tunnel: Tu
     all.push(...await Promise.all(round.map((asked) => hear(line, asked, engines))))
     line.close()
     const isInVain = tls === null ? all.every(({ isConnected, error }) => !isConnected && error !== null) || tunnel?.failure : all.every(({ speaksTls, error }) => !speaksTls && (error !== null || round[0] !== null))
-    if (isInVain || all.some(({ engine, kind }) => engine !== null || kind === 'expects-tls')) break
+    if (isInVain || all.some(({ engine, mysql, kind }) => engine !== null || mysql !== null || kind === 'expects-tls')) break
   }
   return all
 }
@@ -87,6 +90,8 @@ export async function recognise(endpoint: string, { tls, tunnel }: { readonly tl
     all.push(...heard)
     const engine = heard.find((each) => each.engine !== null)?.engine ?? null
     if (engine !== null || heard.some(({ speaksTls }) => speaksTls)) return { engine, isSecure: way !== null, trouble: null }
+    const mysql = heard.find((each) => each.mysql !== null)?.mysql ?? null
+    if (mysql !== null) return { engine: null, isSecure: false, trouble: unsupported(endpoint, mysql) }
     if (tunnel?.failure) return { engine: null, isSecure: false, trouble: fromTunnel(endpoint, tunnel.via, tunnel.failure) }
   }
   const error = all.find((each) => each.error !== null)?.error

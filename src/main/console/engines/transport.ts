@@ -10,7 +10,7 @@ import type { Access, Expected, Greeting } from './engine'
 import { orAfter } from '../time/or-after'
 import { tlsOptionsOf, type TlsMaterial } from './pem'
 import type { Tunnel } from './ports'
-import { fromSocket, fromTls, fromTunnel, plainToTls, timedOut, tlsToPlain, wrongEngine, type Trouble } from './trouble'
+import { fromSocket, fromTls, fromTunnel, plainToTls, timedOut, tlsToPlain, trouble as troubleOf, wrongEngine, type Trouble } from './trouble'
 
 export interface TransportReport {
   readonly steps: readonly ProbeStep[]
@@ -30,6 +30,21 @@ export function splitEndpoint(endpoint: string): { readonly host: string; readon
 export const questionOf = ({ greeting }: Expected, host: string): string =>
   ('path' in greeting ? `GET ${greeting.path} HTTP/1.1\r\nHost: ${host.includes(':') ? `[${host}]` : host}\r\nConnection: close\r\n\r\n` : greeting.send)
 
+/**
+ * "MySQL 9.6.0" if this is the first packet of MySQL or of a fork such as Percona Server; else null. After protocol 10 and the version come 13
+ * bytes and the capabilities, whose lowest bit MariaDB clears, whatever version it claims.
+ */
+export function mysqlIn(bytes: Buffer): string | null {
+  const [, version, suffix = '', flags = '\0'] = /^.{3}\0\n(\d{1,3}\.\d{1,3}\.\d{1,3})([ -~]*)\0.{13}(.)/s.exec(bytes.toString('latin1')) ?? []
+  return version === undefined || suffix.includes('MariaDB') || flags.charCodeAt(0) % 2 === 0 ? null : `MySQL ${version}`
+}
+
+export const unsupported = (endpoint: string, server: string): Trouble =>
+  troubleOf('wrong-engine', 'unknown', 'status', `${endpoint} runs ${server}, which is not supported.`, 'Of this family, Quorate reads only MariaDB.')
+
+const isMysql = (greeting: Greeting): greeting is { readonly kind: 'other'; readonly what: `MySQL ${string}` } =>
+  greeting.kind === 'other' && greeting.what.startsWith('MySQL ')
+
 export function greetingOf(bytes: Buffer, { greeting }: Expected): Greeting {
   if (bytes.length === 0) return { kind: 'silent' }
   // A TLS alert record: content type 21, then the version, 3.x.
@@ -42,7 +57,7 @@ export function greetingOf(bytes: Buffer, { greeting }: Expected): Greeting {
     const server = /\r\nserver: ([^\r\n]{1,80})/i.exec(text)?.[1]
     return { kind: 'http', what: `an HTTP server (${server === undefined ? '' : `${server}, `}status ${line[1] ?? ''}${'path' in greeting ? ` for ${greeting.path}` : ''})` }
   }
-  return { kind: 'other', what: `it says ${JSON.stringify(text.slice(0, 40).replace(/[^\x20-\x7e]/g, '.'))}` }
+  return { kind: 'other', what: mysqlIn(bytes) ?? `it says ${JSON.stringify(text.slice(0, 40).replace(/[^\x20-\x7e]/g, '.'))}` }
 }
 
 type Outcome<Value> = { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly trouble: Trouble }
@@ -97,7 +112,8 @@ function greet(expected: Expected, endpoint: string, socket: Duplex, host: strin
     socket.on('data', (part: Buffer) => {
       bytes += part.length
       parts.push(part)
-      if (bytes > GREETING_BYTES_MAX || greetingOf(Buffer.concat(parts), expected).kind === 'expected') done()
+      const greeting = greetingOf(Buffer.concat(parts), expected)
+      if (bytes > GREETING_BYTES_MAX || greeting.kind === 'expected' || isMysql(greeting)) done()
     })
     socket.on('end', done)
     socket.on('close', done)
@@ -163,6 +179,8 @@ export async function examineTransport(expected: Expected, endpoint: string, { t
   const greeting = await greet(expected, endpoint, stream.value, host, tls)
   socket.value.destroy()
   if (!greeting.ok) return end(greeting.trouble)
+  // A proxy in front of MariaDB may greet as MySQL, so a driver of that protocol still gets its turn.
+  if (isMysql(greeting.value) && expected.otherSchemes?.includes('mysql') !== true) return end(unsupported(endpoint, greeting.value.what), greeting.value)
   const silent = tls === null && greeting.value.kind === 'silent'
   const expectsTls = greeting.value.kind === 'expects-tls' || (silent && (await speaksTls(dialled, timeoutMs)))
   // An engine that starts plain may have another kind of port, which does not.
@@ -175,6 +193,7 @@ export async function examineTransport(expected: Expected, endpoint: string, { t
 /** What a failed question means, given who answers the greeting there. */
 export function explain(expected: Expected, endpoint: string, { trouble, greeting }: Pick<TransportReport, 'trouble' | 'greeting'>, failed: Trouble): Trouble {
   if (trouble !== null) return trouble
+  if (isMysql(greeting)) return unsupported(endpoint, greeting.what)
   if (greeting.kind === 'http' || greeting.kind === 'other') return wrongEngine(endpoint, expected, greeting.what)
   if (greeting.kind === 'silent' && failed.code === 'unreachable' && failed.reachability === 'unknown') {
     return wrongEngine(endpoint, expected, `it takes connections and says nothing that ${expected.name} would`)

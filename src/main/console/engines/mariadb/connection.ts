@@ -3,11 +3,12 @@ import type { Socket } from 'node:net'
 import { createConnection, type Connection } from 'mysql2'
 import { addressOf } from '../../../../contract/engines'
 import type { Line } from '../line'
+import { mysqlIn, unsupported } from '../transport'
 import { fromTls, plainToTls, tlsToPlain, trouble, TroubleError, wrongPassword, type Trouble } from '../trouble'
 import { MARIADB } from './description'
 
 /** What mysql2 puts on an error. */
-export type Refusal = Error & { readonly errno?: number | undefined; readonly code?: string }
+export type Refusal = Error & { readonly errno?: number | undefined; readonly code?: string; readonly sqlState?: string | undefined }
 
 const turnedAway = (message: string, hint: string): Trouble => trouble('auth-failed', 'auth-failed', 'auth', message, hint)
 
@@ -29,10 +30,15 @@ function refusalOf({ endpoint, access }: Line, { code, errno }: Refusal): Troubl
     case 4150: return turnedAway(`${endpoint} has blocked the user after too many wrong passwords.`, 'Run FLUSH PRIVILEGES there, and check the password.')
     case 4151: return turnedAway(`The user is locked at ${endpoint}.`, 'Run ALTER USER … ACCOUNT UNLOCK there.')
     case 1820: case 1862: return turnedAway(`The password of the user has expired at ${endpoint}.`, 'Set a new one, then authenticate again.')
-    case 1040: case 1203: case 1226: return trouble('unreachable', 'unknown', 'auth', `${endpoint} takes no more connections or questions of this user.`, 'Raise max_connections, or the limits of the user.')
+    case 1040: return trouble('unreachable', 'unknown', 'auth', `${endpoint} runs, and has no free connection.`, 'Log in as an administrator, and end idle sessions or raise max_connections.')
+    case 1203: case 1226: return trouble('unreachable', 'unknown', 'auth', `${endpoint} takes no more connections or queries of this user.`, 'Raise the limits of the user, or max_user_connections.')
     case undefined: default: return null
   }
 }
+
+/** Null if the server answers with one of these errors. */
+export const unless = (errnos: readonly number[], answer: Promise<unknown>): Promise<unknown> =>
+  answer.catch((error: unknown) => { if (errnos.includes((error as Refusal).errno ?? 0)) return null; throw error })
 
 /** These would hand the password itself to any server that answers. */
 const refusing = () => () => Promise.reject(new Error('refused'))
@@ -50,18 +56,23 @@ interface Inner {
 }
 
 export class Client {
+  /** How many queries it has sent. */
+  queries = 0
   readonly #line: Line
   readonly #connection: Connection
   /** What has broken the connection; null while it stands. */
   #broken: Error | null = null
   #reject: (error: Error) => void = () => undefined
   #packets = 0
+  /** The name and version, if the server has greeted as MySQL. */
+  #mysql: string | null = null
 
   constructor(line: Line) {
     this.#line = line
     const { user = '', password = '' } = line.access.auth ?? {}
+    const stream = line.plain().prependOnceListener('data', (first: Buffer) => { this.#mysql = mysqlIn(first) })
     this.#connection = createConnection({
-      stream: line.plain(), user, password, connectTimeout: 0, flags: ['-LOCAL_FILES'], authPlugins: PLUGINS, disableEval: true,
+      stream, user, password, connectTimeout: 0, flags: ['-LOCAL_FILES'], authPlugins: PLUGINS, disableEval: true,
       typeCast: (field) => field.string('utf8'), connectAttributes: { program_name: 'quorate' }, ...(line.tlsOptions !== null && { ssl: {} }),
     }).on('error', (error: Refusal) => { this.#break(this.#told(error)) })
     const inner = this.#connection as unknown as Inner
@@ -69,11 +80,15 @@ export class Client {
     this.#secureByLine(inner)
   }
 
+  /** Why MySQL refuses a login does not matter. One that succeeds may lead through a proxy to MariaDB. */
   signIn(): Promise<unknown> {
-    return this.#wait((done) => { this.#connection.connect(done) })
+    return this.#wait((done) => { this.#connection.connect(done) }).catch((error: unknown) => {
+      throw this.#mysql === null ? error : new TroubleError(unsupported(this.#line.endpoint, this.#mysql))
+    })
   }
 
   query(sql: string): Promise<unknown> {
+    this.queries += 1
     return this.#wait((done) => this.#connection.query(sql, done))
   }
 
