@@ -4,9 +4,9 @@ import { answered, expecting, momentOf, NOW, peer, silent } from './cluster.fixt
 import { derive, eventsBetween, say } from './index'
 
 /** `view` is null for a member that is in none. */
-function member(id: string, view: number | null, size = 3, arbiters = 0): NodeObservation {
+function member(id: string, view: number | null, size = 3, arbiters = 0, weight?: { own: number; total: number }): NodeObservation {
   const said = answered(id, { rule: 'last-view', role: view === null ? 'observer' : 'primary', leader: null, peers: [peer(id, 4)] })
-  const own = view === null ? { fence: unknown('not-reported') } : { fence: { kind: 'view', value: BigInt(view) } as const, view: { size, arbiters } }
+  const own = view === null ? { fence: unknown('not-reported') } : { fence: { kind: 'view', value: BigInt(view) } as const, view: { size, arbiters, ...(weight && { weight }) } }
   return { ...said, groups: said.groups.map((group) => ({ ...group, members: unknown('not-reported'), ...own })) }
 }
 
@@ -54,6 +54,13 @@ test('a view that no majority confirms proves nothing, and without any view writ
 test('an arbiter counts on the word of the others', () => {
   expect(seen(member('n1', 3, 3, 1), member('n2', 3, 3, 1)).text).toContain('3 of 3 voters agree; can lose 1. 1 of them cannot be asked')
   expect(seen(member('n1', 4, 2, 1), silent('n2'))).toMatchObject({ state: 'at-risk', text: expect.stringMatching(/^Writes go on\. /) as string })
+})
+
+test.each([
+  [[2, 1, 1], 4, 3, 0], [[1, 1, 0], 2, 3, 0], [[2, 2, 1], 5, 3, 1], [[2, 1, 1, 1, 1], 6, 5, 1], [[1, 1], 4, 3, 0], [[2, 2], 5, 3, 1],
+])('with the weights %j of %i in a view of %i, the heaviest fail first', (weights, total, size, canLose) => {
+  const members = weights.map((own, at) => member(`n${at + 1}`, 3, size, size - weights.length, { own, total }))
+  expect(seen(...members)).toMatchObject({ state: 'quorate', margin: { canLose } })
 })
 
 test('two whole views are a split, and a view that spreads is none', () => {
