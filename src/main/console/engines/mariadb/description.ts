@@ -1,5 +1,8 @@
 import type { Expected } from '../engine'
+import { METRICS } from './metrics'
 import { RULES } from './rules'
+
+export const CANARY_TABLE = 'quorate.canary'
 
 export const MARIADB: Expected = {
   id: 'mariadb', name: 'MariaDB', otherSchemes: ['mysql'], defaultPort: 3306, fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
@@ -10,6 +13,10 @@ export const MARIADB: Expected = {
   synonyms: { 'ssl-mode': 'sslMode', sslmode: 'sslMode', ssl: 'sslMode', 'ssl-ca': 'ca', serverSslCert: 'ca', 'ssl-cert': 'certificate', 'ssl-key': 'key' },
   // The first packet holds protocol 10 and a version, or the error 1040, 1129 or 1130 with which a server turns a client away.
   greeting: { send: '', pattern: /^.{4}(\n\d[ -~]*MariaDB|\xff[\cPij]\cD)/s },
-  startsPlain: true, forgetsMembers: true, rules: RULES,
+  startsPlain: true, forgetsMembers: true, rules: RULES, metrics: METRICS, canaryTarget: CANARY_TABLE,
+  sharedRules: [
+    'quorum-lost', 'no-leader', 'members-disagree', 'two-primaries', 'standby-astray', 'cannot-take-over', 'quorum-at-risk', 'low-availability',
+    'replication-lag', 'clock-offset',
+  ],
   atHand: () => import('./at-hand'),
 }

@@ -3,10 +3,13 @@ import { expect, test } from 'vitest'
 import { galeraSchema } from './answers'
 import { DISCONNECTED, NON_PRIMARY, OF_TWO, roundAt, seen, SYNCED } from './answers.fixture'
 import { galeraAnswer } from './galera'
+import type { Round } from './server'
 
 const idOf = (n: number): string => `db${n}:3306`
-const member = (n: number, told: Readonly<Record<string, string>> = {}, round = roundAt(n, idOf), pausedShare = 0) =>
-  galeraAnswer(v.parse(galeraSchema, { ...SYNCED, hostname: `db${n}`, wsrep_node_name: `db${n}`, ...told }), pausedShare, round)
+const member = (n: number, told: Readonly<Record<string, string>> = {}, round = roundAt(n, idOf), weight = 1) =>
+  galeraAnswer(v.parse(galeraSchema, { ...SYNCED, hostname: `db${n}`, wsrep_node_name: `db${n}`, ...told }), { sources: [], weight }, round)
+const inRound = (n: number, more: Partial<Round>): Round => ({ ...roundAt(n, idOf), ...more })
+const allWith = (told: Readonly<Record<string, string>>, more: Partial<Round> = {}) => seen(...[1, 2, 3].map((n) => member(n, told, inRound(n, more))))
 
 test('three members in one view', () => {
   expect(seen(member(1), member(2), member(3))).toMatchObject({ codes: [], text: 'Writes go on. Any member of view 3 takes them. 3 of 3 voters agree; can lose 1.' })
@@ -39,15 +42,59 @@ test('2^64 - 1 is no view', () => {
 
 test('the receive queue is the lag, and flow control is one issue for all', () => {
   const slow = { wsrep_local_recv_queue: '40', wsrep_flow_control_requested: 'true', wsrep_last_committed: '9007199254740993' }
-  const { lag, told, positions } = seen(member(1, {}, undefined, 0.6), member(2, {}, undefined, 0.6), member(3, slow, undefined, 0.6))
+  const { lag, told, positions } = seen(...[1, 2, 3].map((n) => member(n, n === 3 ? slow : {}, inRound(n, { rates: { 'mariadb.flow-control': 0.6 } }))))
   expect(lag[2]).toMatchObject({ entries: 40n, flow: 'Synced, flow control' })
   expect(positions[2]?.committed).toMatchObject({ value: 9_007_199_254_740_993n })
   expect(told).toEqual(['Flow control pauses writes 60 % of the time; the limit is 10 %.'])
 })
 
 test('donors and joiners count in the view, and a member that was desynced on purpose is no issue', () => {
-  const donor = { wsrep_local_state_comment: 'Donor/Desynced' }
+  const donor = { wsrep_local_state_comment: 'Donor/Desynced', wsrep_desync_count: '1' }
   expect(seen(member(1, { ...donor, wsrep_local_recv_queue: '101' }), member(2, { ...donor, wsrep_desync: 'ON' }), member(3, { wsrep_local_state_comment: 'Joined', wsrep_ready: 'OFF' }))).toMatchObject({
-    state: 'quorate', codes: ['mariadb.donor', 'mariadb.donor-behind', 'mariadb.not-synced'], topology: { nodes: [{ role: 'primary' }, { role: 'primary' }, { role: 'learner' }] },
+    state: 'at-risk', writes: 'accepted', margin: { canLose: 1 }, codes: ['mariadb.donor', 'mariadb.donor-behind', 'mariadb.not-ready'],
+    topology: { nodes: [{ role: 'primary' }, { role: 'primary' }, { role: 'learner' }] },
   })
+})
+
+test.each([
+  [{ read_only: 'ON' }, 'mariadb.read-only', 'read_only=ON'],
+  [{ tx_read_only: 'ON' }, 'mariadb.read-only-transactions', 'tx_read_only=ON'],
+  [{ wsrep_reject_queries: 'ALL' }, 'mariadb.rejects-queries', 'wsrep_reject_queries=ALL'],
+])('%j is a layout on all nodes but one, and stops writes on all', (told, code, setting) => {
+  expect(seen(member(1), member(2, told), member(3, told))).toMatchObject({
+    state: 'quorate', writes: 'accepted', codes: [], margin: { canLose: 0 }, text: expect.stringContaining(setting) as string,
+  })
+  expect(allWith(told)).toMatchObject({ writes: 'refused', codes: [code, code, code] })
+})
+
+test('the only writable node dies', () => {
+  const rest = { ...OF_TWO, read_only: 'ON' }
+  expect(seen(idOf(1), member(2, rest), member(3, rest)).writes).toBe('refused')
+})
+
+test('flow control without progress stops writes', () => {
+  expect(allWith({}, { isStalled: true, waitState: 'Commit' })).toMatchObject({ writes: 'refused', codes: ['mariadb.flow-control-stall'] })
+})
+
+test('nodes that are desynced by a lock may block writes; those desynced on purpose do not', () => {
+  const desynced = (wsrep_desync: string, wsrep_desync_count: string) => allWith({ wsrep_local_state_comment: 'Donor/Desynced', wsrep_desync, wsrep_desync_count }).writes
+  expect([desynced('OFF', '1'), desynced('ON', '1'), desynced('ON', '2')]).toEqual(['unknown', 'accepted', 'unknown'])
+})
+
+test('a node with half of the weight cannot be lost', () => {
+  const { margin, text } = seen(...[1, 2, 3].map((n) => member(n, { wsrep_cluster_weight: '4' }, undefined, n === 1 ? 2 : 1)))
+  expect([margin.canLose, text]).toEqual([0, expect.stringContaining('The members have weights')])
+})
+
+test('nodes in the view are up, and those outside it down; without addresses only a whole view tells', () => {
+  const statusOf = (told: Readonly<Record<string, string>>) => member(1, told).said.peerStatus
+  expect(statusOf({ ...OF_TWO, wsrep_incoming_addresses: 'db1:3306,db2:3306' })).toEqual({ 'db2:3306': 'up', 'db3:3306': 'down' })
+  expect([{}, OF_TWO, { wsrep_evs_state: 'GATHER' }, NON_PRIMARY].map(statusOf)).toEqual([{ 'db2:3306': 'up', 'db3:3306': 'up' }, undefined, undefined, undefined])
+})
+
+test('the name of the cluster, the address for clients, and asynchronous replicas', () => {
+  expect(member(1).clusterName).toBeUndefined()
+  const named = member(1, { wsrep_cluster_name: 'shop', wsrep_incoming_addresses: '10.0.0.1:3306,AUTO,AUTO' })
+  expect(named).toMatchObject({ clusterName: 'shop', said: { clientAddress: '10.0.0.1:3306' } })
+  expect(seen(member(1, { slaves_connected: '2' }), member(2), member(3))).toMatchObject({ codes: [], text: expect.stringContaining('db1 also feeds asynchronous replicas (2).') as string })
 })

@@ -1,15 +1,16 @@
 /** From the answers of a member of Galera to its observation. Pure. */
-import type * as v from 'valibot'
-import type { GroupObservation, Reading } from '../../../../core/observation'
+import type { GroupObservation, Ineligibility, Reading } from '../../../../core/observation'
 import type { Answer } from '../engine'
 import { MEMBERS_MAX } from '../limits'
 import { endpointId, memberAt, type KnownMember } from '../membership'
 import { lagWith, logWith, NOT_REPORTED } from '../said'
 import { splitEndpoint } from '../transport'
-import { endpointNamed, nameAt, type galeraSchema } from './answers'
+import { endpointNamed, nameAt, type Galera, type Source } from './answers'
+import { channelReadings, lagMetric } from './channels'
 import { saidOf, versionOf, type Round } from './server'
+import { galeraRefusal, innodbReadOnlyBy, writeEvidenceOf } from './writes'
 
-export type Galera = v.InferOutput<typeof galeraSchema>
+const DEFAULT_CLUSTER_NAME = 'my_wsrep_cluster'
 
 /** Outside the primary component, the number of the view is 2^64 - 1, or -1. */
 const NO_VIEW = 2n ** 64n - 1n
@@ -58,28 +59,64 @@ function groupOf(galera: Galera, ownId: string): GroupObservation {
   }
 }
 
-/** `pausedShare`: how much of the time since the last answer flow control has paused replication. */
-export function galeraAnswer(galera: Galera, pausedShare: number, round: Round): Answer {
+/** Why the node would not take the writes of another one that fails. It still votes. */
+function ineligibilityOf(galera: Galera): Omit<Ineligibility, 'memberId'> | null {
+  if (galera.wsrep_reject_queries !== 'NONE') return { reason: 'paused', setting: `wsrep_reject_queries=${galera.wsrep_reject_queries}` }
+  const variable = (['read_only', 'transaction_read_only', 'tx_read_only'] as const).find((each) => galera[each])
+  const setting = variable === undefined ? innodbReadOnlyBy(galera) : `${variable}=ON`
+  if (setting !== null) return { reason: 'configuration', setting }
+  return galera.wsrep_ready ? null : { reason: 'syncing', setting: 'wsrep_ready=OFF' }
+}
+
+/** Galera drops a node from the view after `evs.suspect_timeout` of silence. Nodes that announce no address can only be counted. */
+function peerStatusOf({ view }: GroupObservation, galera: Galera, listed: readonly KnownMember[], known: readonly KnownMember[]): Record<string, 'up' | 'down'> {
+  if (view === undefined) return {}
+  const nodes = view.size - view.arbiters
+  const isSettled = (galera.wsrep_evs_state ?? 'OPERATIONAL') === 'OPERATIONAL'
+  return Object.fromEntries(known.filter(({ id }) => id !== listed[0]?.id).flatMap(({ id }): [string, 'up' | 'down'][] => {
+    const isListed = listed.some((each) => each.id === id)
+    if (listed.length === nodes && !isListed) return [[id, 'down']]
+    return isSettled && (isListed || known.length === nodes) ? [[id, 'up']] : []
+  }))
+}
+
+/** `sources`: the channels by which the node replicates from outside the cluster. `weight` is its `pc.weight`. */
+export function galeraAnswer(galera: Galera, { sources, weight }: { readonly sources: readonly Source[]; readonly weight: number }, round: Round): Answer {
   const { own, others } = membersOf(galera, round)
   const group = groupOf(galera, own.id)
   const { view } = group
-  const { wsrep_local_state_comment: state, wsrep_cluster_weight: weight, wsrep_cluster_state_uuid: uuid } = galera
+  const { wsrep_local_state_comment: state, wsrep_cluster_weight: total, wsrep_cluster_state_uuid: uuid } = galera
   const unfound = view === undefined ? 0 : view.size - view.arbiters - new Set([...round.known, own, ...others].map(({ id }) => id)).size
   const isDonor = state.startsWith('Donor')
+  // A state transfer and a global lock desync the node as `wsrep_desync` does, and look alike. The lock blocks its writes; a transfer may.
+  const mayBeLocked = isDonor && (galera.wsrep_desync_count ?? 1) > Number(galera.wsrep_desync)
+  const pausedShare = round.rates['mariadb.flow-control'] ?? 0
+  const writes = writeEvidenceOf(galera, round.isStalled ? { ...round, waitState: null } : round, galeraRefusal(galera))
+  const isWeighted = total !== undefined && (weight !== 1 || total !== view?.size)
+  const ineligibility = ineligibilityOf(galera)
   const readings: (Reading | false)[] = view === undefined ? [{ rule: 'mariadb.non-primary', detail: galera.wsrep_cluster_status }] : [
-    state !== 'Synced' && !(isDonor && galera.wsrep_desync) && { rule: isDonor ? 'mariadb.donor' : 'mariadb.not-synced', detail: state },
+    ...writes.readings,
+    (isDonor ? mayBeLocked || !galera.wsrep_desync : state !== 'Synced' && galera.wsrep_ready) && { rule: isDonor ? 'mariadb.donor' : 'mariadb.not-synced', detail: state },
     isDonor && galera.wsrep_local_recv_queue > 0n && { rule: 'mariadb.donor-behind', value: Number(galera.wsrep_local_recv_queue) },
-    pausedShare > 0 && { rule: 'mariadb.flow-control', value: pausedShare, about: null },
-    weight !== undefined && weight !== view.size && { rule: 'mariadb.weights', about: null },
+    round.isStalled ? { rule: 'mariadb.flow-control-stall', about: null } : pausedShare > 0 && { rule: 'mariadb.flow-control', value: pausedShare, about: null },
+    isWeighted && { rule: 'mariadb.weights', about: null },
     unfound > 0 && { rule: 'mariadb.unfound-members', value: unfound, about: null },
+    galera.slaves_connected > 0 && { rule: 'mariadb.asynchronous-replicas', value: galera.slaves_connected },
+    ...sources.flatMap((source) => channelReadings(source, own.name, round)),
   ]
   const version = versionOf(galera.version)
   return {
-    label: `MariaDB ${version} with Galera`,
+    label: `MariaDB ${version} with Galera`, ...(galera.wsrep_cluster_name !== DEFAULT_CLUSTER_NAME && { clusterName: galera.wsrep_cluster_name }),
     clusterId: /^[0-]*$/.test(uuid) ? null : uuid, memberId: own.id, members: [own, ...others], hints: unfound > 0 || view === undefined ? hintsOf(galera, round) : [],
     said: saidOf(galera, round, {
-      groups: [group], version,
+      groups: [view === undefined ? group : {
+        ...group, ...(mayBeLocked && writes.readings.length === 0 && { writesInDoubt: 'mariadb.donor' }), ...writes.group,
+        ...(isWeighted && { view: { ...view, weight: { own: weight, total } } }),
+        ...(ineligibility && { ineligible: [{ memberId: own.id, ...ineligibility }] }),
+      }],
+      version, clientAddress: own.addresses[0] ?? round.endpoint, peerStatus: peerStatusOf(group, galera, [own, ...others], round.known),
       readings: readings.filter((each) => each !== false), vitals: { 'proposals-pending': galera.wsrep_local_send_queue },
+      metrics: { ...lagMetric(sources), 'mariadb.receive-queue': Number(galera.wsrep_local_recv_queue) },
       extras: { wsrep_provider_version: galera.wsrep_provider_version, wsrep_cluster_status: galera.wsrep_cluster_status, wsrep_cluster_size: galera.wsrep_cluster_size, wsrep_local_state_comment: state, wsrep_ready: galera.wsrep_ready },
     }),
   }

@@ -1,5 +1,5 @@
 /** Positions by GTID: for each domain, which server wrote last and how far the sequence has come, as in `0-1-8,7-2-41`. */
-import { isUnknown, type Fence, type Measured, type Position } from '../../../../core/observation'
+import { isUnknown, knownOr, type Fence, type Measured, type Position } from '../../../../core/observation'
 import { NOT_REPORTED } from '../said'
 
 const DOMAINS_MAX = 64
@@ -12,6 +12,8 @@ export interface Gtid {
 
 export type Gtids = Measured<readonly Gtid[]>
 
+const byDomain = (one: Gtid, other: Gtid): number => Number(one.domain) - Number(other.domain)
+
 /** In the order of their domains. */
 export function gtidsOf(text: string): Gtids {
   const written = text === '' ? [] : text.split(',', DOMAINS_MAX + 1)
@@ -19,8 +21,18 @@ export function gtidsOf(text: string): Gtids {
     const [, domain, writer, sequence] = /^(\d{1,10})-(\d{1,10})-(\d{1,20})$/.exec(each.trim()) ?? []
     return domain === undefined || writer === undefined || sequence === undefined ? [] : [{ domain, writer, sequence: BigInt(sequence) }]
   })
-  return gtids.length < written.length || gtids.length > DOMAINS_MAX ? NOT_REPORTED : gtids.sort((one, other) => Number(one.domain) - Number(other.domain))
+  return gtids.length < written.length || gtids.length > DOMAINS_MAX ? NOT_REPORTED : gtids.sort(byDomain)
 }
+
+/** Empty if the text cannot be read. */
+export const listOf = (text: string): readonly Gtid[] => knownOr(gtidsOf(text), [])
+
+/** For each domain, the GTID with the highest sequence number. */
+export const furthestOf = (gtids: readonly Gtid[]): Gtid[] =>
+  [...new Map(gtids.toSorted((one, other) => Number(one.sequence - other.sequence)).map((each) => [each.domain, each])).values()].sort(byDomain)
+
+/** 0 if there is none in that domain. */
+export const sequenceIn = (gtids: readonly Gtid[], domain: string): bigint => gtids.find((each) => each.domain === domain)?.sequence ?? 0n
 
 export const countsOf = (gtids: readonly Gtid[]): Record<string, bigint> => Object.fromEntries(gtids.map(({ domain, sequence }) => [domain, sequence]))
 export const labelOf = (gtids: readonly Gtid[]): string => gtids.map(({ domain, writer, sequence }) => `${domain}-${writer}-${sequence}`).join(',')

@@ -5,16 +5,37 @@ import { endpointNamed, replicasSchema, replicationSchema, sourcesSchema } from 
 import { CONNECTING, PRIMARY, REPLICA, REPLICAS, roundAt, seen, SOURCE, SQL_FAILED } from './answers.fixture'
 import { MARIADB } from './description'
 import { replicationAnswer } from './replication'
+import type { Round } from './server'
+import { reportsFor, type Reports } from './topology'
 
 type Told = Readonly<Record<string, string | null>>
 
-const answer = (server: Told, sources: readonly Told[], replicas: readonly Told[] | null, round = roundAt(Number(server['server_id']), String)) => replicationAnswer({
+const answer = (server: Told, sources: readonly Told[], replicas: readonly Told[] | null, round = roundAt(Number(server['server_id']), String), reports: Reports = new Map()) => replicationAnswer({
+  galera: null,
   server: v.parse(replicationSchema, server), sources: v.parse(sourcesSchema, sources), replicas: v.parse(v.nullable(replicasSchema), replicas),
-}, round)
+}, round, reports)
 const primary = (told: Told = {}) => answer({ ...PRIMARY, ...told }, [], REPLICAS)
 const replica = (n: number, source: Told | null = {}, told: Told = {}, replicas: readonly Told[] = []) =>
   answer({ ...REPLICA, hostname: `db${n}`, server_id: String(n), ...told }, source === null ? [] : [{ ...SOURCE, ...source }], replicas)
 const UNKNOWN = { unknown: 'not-reported' }
+
+const from = (n: number, told: Told = {}): Told => ({ ...SOURCE, Master_Host: `db${n}`, Master_Server_Id: String(n), ...told })
+const STOPPED = { Slave_IO_Running: 'No', Slave_SQL_Running: 'No', Seconds_Behind_Master: null }
+type Played = readonly [server: Told, ...sources: Told[]]
+
+/** The answers of db1, db2 and so on in the second poll, when each has the reports of the others. The user may not list replicas. */
+function polled(servers: readonly (Played | null)[], reports: Reports = new Map()) {
+  const poll = () => servers.map((each, at) => {
+    if (each === null) return String(at + 1)
+    const [server, ...sources] = each
+    const slaves_connected = String(servers.filter((other) => other?.slice(1).some((source) => source['Master_Server_Id'] === String(at + 1) && source['Slave_IO_Running'] === 'Yes')).length)
+    return answer({ ...REPLICA, hostname: `db${at + 1}`, server_id: String(at + 1), slaves_connected, ...server }, sources, null, roundAt(at + 1, String, servers.length), reports)
+  })
+  poll()
+  return poll()
+}
+const WRITABLE = { read_only: 'OFF' }
+const FIRST: Played = [{ ...WRITABLE, gtid_slave_pos: '' }]
 
 test('a primary names its replicas, and a replica its source', () => {
   expect(seen(primary(), replica(2), replica(3))).toMatchObject({ codes: [], text: 'Writes go on. db1 leads (last writer 1). 2 standbys follow; can lose 2. Failover is manual.' })
@@ -66,13 +87,11 @@ test('semi-synchronous replication that has fallen back is an issue, and only an
 
 test('who is a primary', () => {
   const writable = { read_only: 'OFF' }
-  expect(seen(primary({ read_only: 'ON' }), replica(2), replica(3, null)).text).toMatch(/^Writes have stopped\. No member is primary/)
+  expect(seen('1', replica(2, CONNECTING), replica(3, null)).text).toMatch(/^Writes have stopped\. No member is primary/)
   expect(seen(primary(), replica(2, {}, writable)).codes).toEqual([])
   expect(seen(primary(), replica(2, null, writable)).codes).toEqual(['two-primaries'])
   // Promoted without RESET SLAVE.
   expect(seen(primary(), replica(2, { Slave_IO_Running: 'No' }, { ...writable, gtid_binlog_pos: '0-2-8' })).codes).toContain('two-primaries')
-  const ring = (told: Told) => seen(answer(PRIMARY, [{ ...SOURCE, Master_Host: 'db2', Master_Server_Id: '2' }], REPLICAS), replica(2, {}, told, [{ Server_id: '1', Host: 'db1', Port: '3306' }])).codes
-  expect([ring({}), ring(writable)]).toEqual([[], ['two-primaries']])
 })
 
 test('without the right to list replicas, those that are missing are counted', () => {
@@ -103,4 +122,106 @@ test('wiped servers are noticed; the promotion of a replica that lags and has an
 test('a lone replica that gets nothing names its source, and says how to attach it', async () => {
   const { text } = await played(MARIADB, 'db2:3306')({ 'db2:3306': (endpoint, known) => answer({ ...REPLICA, hostname: 'db2', server_id: '2' }, [{ ...SOURCE, ...CONNECTING }], [], { ...roundAt(2, String), endpoint, known }) })
   expect(text).toContain('No attached member is primary. db2 gets nothing from its source db1:3306, which is not attached: add the address')
+})
+
+test.each<[Told, Partial<Round>, string, string]>([
+  [{ read_only: 'ON' }, {}, 'refused', 'mariadb.read-only'],
+  [{ tx_read_only: 'ON' }, {}, 'refused', 'mariadb.read-only-transactions'],
+  [{ transaction_read_only: 'ON' }, {}, 'refused', 'mariadb.read-only-transactions'],
+  [{ innodb_read_only: 'ON' }, {}, 'refused', 'mariadb.innodb-read-only'],
+  [{ innodb_force_recovery: '5' }, {}, 'refused', 'mariadb.innodb-read-only'],
+  [{ threads_connected: '151' }, { isCommitLocked: true, waitState: 'Waiting for backup lock' }, 'refused', 'mariadb.commit-lock'],
+  [{ rpl_semi_sync_master_clients: '0', rpl_semi_sync_master_timeout: '60000' }, {}, 'refused', 'mariadb.semi-sync-wait'],
+  [{}, { isStalled: true }, 'refused', 'mariadb.semi-sync-wait'],
+  [{ threads_connected: '151' }, {}, 'unknown', 'mariadb.no-connections'],
+  [{}, { waitState: 'Waiting for someone to free space' }, 'unknown', 'mariadb.disk-full'],
+  [{}, { waitState: 'Waiting for backup lock' }, 'unknown', 'mariadb.commits-wait'],
+])('a primary with %j and %j: writes are %s', (told, more, writes, code) => {
+  const found = seen(answer({ ...PRIMARY, ...told }, [], REPLICAS, { ...roundAt(1, String), ...more }), replica(2), replica(3))
+  expect(found).toMatchObject({ writes, leader: { value: '1' } })
+  expect(found.codes.filter((each) => each !== 'mariadb.connections')).toEqual([code])
+})
+
+test.each<Told>([
+  { innodb_force_recovery: '4' }, { rpl_semi_sync_master_clients: '0' },
+  { rpl_semi_sync_master_clients: '0', rpl_semi_sync_master_timeout: '18446744073709551615', rpl_semi_sync_master_wait_no_slave: 'OFF' },
+])('a primary with %j takes writes', (told) => {
+  expect(seen(primary(told), replica(2, {}, { tx_read_only: 'ON' }), replica(3))).toMatchObject({ writes: 'accepted', codes: [] })
+})
+
+test('in a switchover, the read-only old primary that still feeds a replica is no second primary', () => {
+  expect(seen(...polled([[{}], [WRITABLE], [{}, from(1)]]))).toMatchObject({ writes: 'accepted', leader: { value: '2' }, codes: ['standby-astray', 'standby-astray'] })
+})
+
+test.each<[string, Played, string, readonly string[]]>([
+  ['MASTER_DELAY=3600', [{}, from(1, { SQL_Delay: '3600' })], 'quorate', []],
+  ['Replicate_Do_DB', [{}, from(1, { Replicate_Do_DB: 'shop' })], 'quorate', []],
+  ['log_bin=OFF', [{ log_bin: 'OFF' }, from(1)], 'quorate', []],
+  ['Slave_SQL_Running=No', [{}, from(1, SQL_FAILED)], 'at-risk', ['mariadb.sql-stopped']],
+  ['gtid_binlog_state 0-3-*', [{ gtid_binlog_state: '0-3-5,0-1-7' }, from(1)], 'at-risk', ['cannot-take-over']],
+])('a replica with %s cannot take over', (setting, third, state, codes) => {
+  expect(seen(...polled([FIRST, [{}, from(1)], third]))).toMatchObject({ state, codes, margin: { canLose: 1 }, text: expect.stringContaining(`(${setting})`) as string })
+})
+
+test('the GTIDs of a former primary are errant only if the new one lacks them', () => {
+  const canLose = (first: Told) => seen(...polled([[{ ...WRITABLE, gtid_slave_pos: '', ...first }], [{ gtid_binlog_state: '0-2-5,0-1-7' }, from(1)]])).margin.canLose
+  expect([{ gtid_binlog_state: '0-2-5,0-1-7' }, { gtid_slave_pos: '0-2-5' }, { gtid_binlog_state: '0-2-4,0-1-7', gtid_slave_pos: '0-2-4' }].map(canLose)).toEqual([1, 1, 0])
+})
+
+test('a replica in a chain has only what its relay passes on', () => {
+  const chain = (relay: Told, source: Told = {}) => seen(...polled([FIRST, [relay, from(1, source)], [{}, from(2)]]))
+  expect(chain({})).toMatchObject({ codes: [], margin: { canLose: 2 } })
+  expect(chain({ log_slave_updates: 'OFF' })).toMatchObject({ codes: ['cannot-take-over'], margin: { canLose: 1 } })
+  expect(chain({}, { SQL_Delay: '60' })).toMatchObject({ codes: [], margin: { canLose: 0 }, text: expect.stringContaining('db2: MASTER_DELAY=60') as string })
+})
+
+const inRing = (position: string, told: Told = {}): Told =>
+  ({ ...WRITABLE, auto_increment_increment: '2', gtid_binlog_pos: position, gtid_binlog_state: position, gtid_slave_pos: position, gtid_current_pos: position, ...told })
+const LEVEL = inRing('1-1-9,2-2-1')
+
+test('two primaries that follow each other are healthy, with lag in each direction', () => {
+  const { text, codes, lag, margin } = seen(...polled([[inRing('1-1-12,2-2-1'), from(2)], [inRing('1-1-9,2-2-5'), from(1)]]))
+  expect([text, codes, margin.canLose]).toEqual([expect.stringContaining('db1, db2 take writes and follow each other.'), [], 1])
+  expect(Object.fromEntries(lag.map(({ name, entries }) => [name, entries]))).toEqual({ db1: 4n, db2: 3n })
+  const unlogged = (n: number): Played => [{ ...LEVEL, log_slave_updates: 'OFF', gtid_binlog_pos: n === 1 ? '1-1-9' : '2-2-1' }, from(3 - n)]
+  expect(seen(...polled([unlogged(1), unlogged(2)])).lag.map(({ entries }) => entries)).toEqual([0n, 0n])
+  expect(seen(...polled([[LEVEL, from(3)], [LEVEL, from(1)], [LEVEL, from(2)]]))).toMatchObject({ codes: [], writes: 'accepted' })
+})
+
+test('a ring is a split brain only when a direction has stopped, and goes on without one of its primaries', () => {
+  for (const fault of [STOPPED, SQL_FAILED, CONNECTING]) expect(seen(...polled([[LEVEL, from(2)], [LEVEL, from(1, fault)]])).codes).toContain('two-primaries')
+  expect(seen(...polled([[LEVEL, from(2, CONNECTING)], null]))).toMatchObject({ writes: 'accepted', codes: ['node-failed'] })
+  const passive = { ...LEVEL, read_only: 'ON' }
+  expect(seen(...polled([[LEVEL, from(2)], [passive, from(1)]]))).toMatchObject({ codes: [], leader: { value: '1' }, margin: { canLose: 1 } })
+  expect(seen(...polled([[passive, from(2)], [passive, from(1)]]))).toMatchObject({ writes: 'refused', codes: ['mariadb.read-only', 'mariadb.read-only'] })
+})
+
+test('the sources of a multi-source replica are no split brain, also while a channel or the replica is down', () => {
+  const replicaOfBoth = (told: Told = {}): Played => [{}, from(1), from(2, { Connection_name: 'second', ...told })]
+  const healthy = polled([FIRST, FIRST, replicaOfBoth()])
+  expect(seen(...healthy)).toMatchObject({ codes: [], text: expect.stringContaining('as sources of one replica') as string })
+  expect(seen(...polled([FIRST, FIRST, replicaOfBoth(STOPPED)])).codes).toEqual(['mariadb.replication-stopped'])
+  // After a restart of the console, only the notes are left.
+  const known = healthy.flatMap((each) => (typeof each === 'string' ? [] : (each.members?.[0] ?? [])))
+  const second = answer({ ...PRIMARY, hostname: 'db2', server_id: '2' }, [], [], { ...roundAt(2, String), known })
+  expect(seen(answer(PRIMARY, [], []), second, '3').codes).toEqual(['node-failed'])
+})
+
+test('a promoted replica forked where replication ended, and holds what it once wrote itself', () => {
+  const forkOf = (former: string, promoted: Told) => {
+    const reports: Reports = new Map()
+    polled([[{ ...WRITABLE, gtid_binlog_pos: former }], [{}, from(1)]], reports)
+    const [, second] = polled([null, [{ ...WRITABLE, ...promoted }]], reports)
+    return typeof second === 'object' ? second.said.groups[0]?.forkedAt?.streams?.label : null
+  }
+  expect(forkOf('0-1-9', { gtid_binlog_pos: '0-2-20', gtid_binlog_state: '0-1-7,0-2-20' })).toBe('0-1-7')
+  expect(forkOf('0-1-7,4-2-50', { gtid_binlog_state: '0-1-7,4-2-60' })).toBe('0-1-7,4-2-50')
+  expect(primary().said.groups[0]?.forkedAt).toBeUndefined()
+})
+
+test('reports are shared within a cluster, outlast a change of its members, and leave with a member', () => {
+  const [{ known }, { known: fewer }] = [roundAt(1, String), roundAt(1, String, 2)]
+  const reports = reportsFor(known, new Map())
+  polled([FIRST, [{}, from(1)], [{}, from(1)]], reports)
+  expect([reportsFor(known, new Map()).size, reportsFor([...known], new Map()).size, [...reportsFor(fewer, reports).keys()]]).toEqual([3, 0, ['1', '2']])
 })

@@ -1,6 +1,7 @@
 /** The alerts for MariaDB that no rule of Quorate covers already. MariaDB publishes none; the mixin of its exporter has some. */
 import type { EngineRule } from '../../../../contract/engines'
 import { wentBackRule } from '../went-back'
+import { WRITE_RULES } from './write-rules'
 
 const MIXIN = 'Prometheus, mysqld_exporter/mysqld-mixin'
 const OWN = 'Quorate'
@@ -188,16 +189,16 @@ export const RULES: readonly EngineRule[] = [{
     },
   },
 }, {
-  code: 'mariadb.weights', severity: 'info', limit: null, pendingForMs: 30_000, source: OWN,
+  code: 'mariadb.weights', severity: 'info', limit: null, pendingForMs: 0, isLayout: true, source: OWN,
   words: {
     en: {
-      title: 'Members have weights', says: 'The members have weights, so the margin may differ from the one that is shown.',
-      cause: 'pc.weight is not 1 at every member. The margin counts each member once.',
+      title: 'Members have weights', says: 'The members have weights; the margin holds even if the heaviest fail.',
+      cause: 'pc.weight is not 1 at every member. The next view needs more than half of the weight.',
       advice: 'Compare pc.weight in wsrep_provider_options before you stop a member.',
     },
     'zh-CN': {
-      title: '成员带有权重', says: '成员带有权重，因此实际余量可能与显示的不同。',
-      cause: '并非每个成员的 pc.weight 都是 1。余量按每个成员一票计算。',
+      title: '成员带有权重', says: '成员带有权重；即使权重最高的成员故障，所示余量也成立。',
+      cause: '并非每个成员的 pc.weight 都是 1。下一个视图需要超过一半的权重。',
       advice: '停止成员之前，比较 wsrep_provider_options 中的 pc.weight。',
     },
   },
@@ -215,4 +216,32 @@ export const RULES: readonly EngineRule[] = [{
       advice: '提供每个成员的地址，或将 wsrep_node_incoming_address 设为其主机和端口。',
     },
   },
-}, wentBackRule('mariadb')]
+}, {
+  code: 'mariadb.galera-node', severity: 'info', limit: null, pendingForMs: 0, isLayout: true, source: OWN,
+  words: {
+    en: {
+      title: 'A member belongs to a Galera cluster', says: '{name} is also a node of a Galera cluster.',
+      cause: 'Asynchronous replication leads into or out of Galera. The other nodes do not count here.',
+      advice: 'Attach the Galera cluster separately, by the address of one of its nodes.',
+    },
+    'zh-CN': {
+      title: '成员属于 Galera 集群', says: '{name} 同时是一个 Galera 集群的节点。',
+      cause: '有异步复制进出 Galera。其余节点不计入此处。',
+      advice: '用其中一个节点的地址单独接入该 Galera 集群。',
+    },
+  },
+}, {
+  code: 'mariadb.asynchronous-replicas', severity: 'info', limit: null, pendingForMs: 0, isLayout: true, source: OWN,
+  words: {
+    en: {
+      title: 'A node has asynchronous replicas', says: '{name} also feeds asynchronous replicas ({value}).',
+      cause: 'They read its binary log. They are no members of Galera, and do not count in the margin.',
+      advice: 'To observe them, attach one of them as a cluster of its own.',
+    },
+    'zh-CN': {
+      title: '节点带有异步副本', says: '{name} 还向异步副本（{value} 个）提供数据。',
+      cause: '它们读取其二进制日志，不是 Galera 成员，也不计入余量。',
+      advice: '若要观察它们，请将其中一个作为单独的集群接入。',
+    },
+  },
+}, ...WRITE_RULES, wentBackRule('mariadb')]
