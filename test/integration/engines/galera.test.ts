@@ -4,15 +4,12 @@ import { value } from '../support/console'
 import { GaleraCluster, hasGalera } from './support/galera'
 import { watch } from './support/watched'
 
-/** Between waking up and joining again, the member is in an old view and then in none. */
-const OF_REJOINING = ['mariadb.non-primary', 'members-disagree', 'quorum-at-risk']
-
 describe.skipIf(!hasGalera())('MariaDB with Galera', () => {
   let cluster: GaleraCluster
   beforeAll(async () => { cluster = await GaleraCluster.start() })
   afterAll(() => cluster.close())
 
-  test('a member hangs and comes back, then the member that was attached dies', async () => {
+  test('a member leaves and joins again, then the member that was attached hangs and dies', async () => {
     const watched = await watch(cluster.target(1))
     await watched.untilSaid(/^Writes go on\. Any member of view \d+ takes them\. 3 of 3 voters agree; can lose 1\.$/)
     await watched.untilWell()
@@ -25,18 +22,19 @@ describe.skipIf(!hasGalera())('MariaDB with Galera', () => {
     })
 
     let sinceMs = Date.now()
-    cluster.servers.pause('m3')
-    await cluster.sql(1, 'INSERT INTO shop.orders VALUES ()')
+    await cluster.shutDown(3)
     await watched.untilFiring('node-failed')
-    await watched.untilSaid(/^Writes go on\. Any member of view \d+ takes them\. g3 (is|has been) silent.*losing one more stops writes\.$/)
-    expect(await watched.firedSince(sinceMs)).toEqual(['node-failed'])
-    cluster.servers.resume('m3')
+    await cluster.sql(1, 'INSERT INTO shop.orders VALUES ()')
+    await cluster.rejoin(3)
     await watched.untilWell()
-    expect((await watched.firedSince(sinceMs)).filter((code) => !OF_REJOINING.includes(code))).toEqual(['node-failed'])
+    expect(await watched.firedSince(sinceMs)).toEqual(['node-failed'])
 
     sinceMs = Date.now()
-    await cluster.servers.kill('m1')
+    cluster.servers.pause('m1')
+    await cluster.sql(2, 'INSERT INTO shop.orders VALUES ()')
     await watched.untilFiring('node-failed')
+    await watched.untilSaid(/^Writes go on\. Any member of view \d+ takes them\. g1 (is|has been) silent.*losing one more stops writes\.$/)
+    await cluster.servers.kill('m1')
     await watched.untilSaid(/^Writes go on\. Any member of view \d+ takes them\. g1 .*refus.*losing one more stops writes\.$/)
     expect(await watched.firedSince(sinceMs)).toEqual(['node-failed'])
   })

@@ -3,12 +3,15 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import type { Target } from '../../../src/contract/engines'
 import { isUnknown } from '../../../src/core/observation'
+import { openCanary } from '../../../src/main/console/engines/mariadb'
 import { GaleraCluster, hasGalera } from '../../integration/engines/support/galera'
-import { hasMariadb, MariadbCluster, MONITOR, NUMBERS, type MariadbServers } from '../../integration/engines/support/mariadb'
+import { commandsOfReadme, hasMariadb, MariadbCluster, MONITOR, NUMBERS, type MariadbServers } from '../../integration/engines/support/mariadb'
+import { PATIENCE_MS } from '../../integration/engines/support/servers'
 import { watch } from '../../integration/engines/support/watched'
 import { runHere } from '../../integration/support/command-here'
 import { startConsole, value } from '../../integration/support/console'
 import { makeCertificates } from '../../integration/support/etcd-cluster'
+import { until } from '../../integration/support/until'
 
 /** What the first step that fails says; '' if none fails. */
 async function refusalOf(target: Target): Promise<string> {
@@ -19,6 +22,13 @@ async function refusalOf(target: Target): Promise<string> {
 
 const observe = (cluster: MariadbServers, address: string, ...argv: string[]) =>
   runHere('observe', `mariadb://${address}`, '--user', MONITOR.user, '--password-file', cluster.servers.file('password', MONITOR.password), ...argv)
+
+async function canaryAt(cluster: MariadbServers, n: number, user = 'quorate_canary') {
+  const canary = await openCanary({ endpoint: cluster.endpoint(n), clientAddress: undefined }, { tls: null, tunnel: null, auth: { ...MONITOR, user } })
+  onTestFinished(() => { canary.close() })
+  return canary
+}
+const CANARY_SETUP = ['CREATE DATABASE', 'CREATE TABLE', 'CREATE USER quorate_canary', 'GRANT INSERT'].map(commandsOfReadme).join('\n')
 
 /** Passes connections on from 127.0.0.2, because a server never blocks 127.0.0.1. `isCut`: it passes nothing on, and keeps them open. */
 async function relayTo(port: number) {
@@ -85,6 +95,47 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     expect(stdout).toContain('Writes go on.')
   })
 
+  test('the canary is confirmed, refused and blocked; a missing table or grant is no refusal', async () => {
+    await expect((await canaryAt(cluster, 1, MONITOR.user)).write()).rejects.toThrow(/denied/)
+    await expect(canaryAt(cluster, 1)).rejects.toThrow(/does not accept the user name/)
+    await cluster.sql(1, CANARY_SETUP)
+    const canary = await canaryAt(cluster, 1)
+    expect([await canary.write(), await canary.write(), await cluster.sql(1, 'SELECT COUNT(*) FROM quorate.canary')]).toEqual([null, null, '1'])
+    for (const variable of ['read_only', 'tx_read_only']) {
+      await cluster.sql(1, `SET GLOBAL ${variable} = 1`)
+      const opened = await canaryAt(cluster, 1)
+      expect(await canary.write()).toBe(`${variable} is ON`)
+      await cluster.sql(1, `SET GLOBAL ${variable} = 0`)
+      expect(await opened.write()).toBeNull()
+    }
+    await cluster.hold(1, 'FLUSH TABLES WITH READ LOCK')
+    const blocked = canary.write()
+    await until('the canary to wait', PATIENCE_MS, () => cluster.sql(1, "SELECT 1 FROM information_schema.processlist WHERE state = 'Waiting for backup lock' AND user = 'quorate_canary'"))
+    await cluster.release(1)
+    expect(await blocked).toBeNull()
+    await cluster.sql(1, 'DROP TABLE quorate.canary')
+    await expect(canary.write()).rejects.toThrow(/doesn't exist/)
+  })
+
+  test('observing leaves no trace, and the charts get values', async () => {
+    const traces = () => cluster.sql(1, 'SELECT @@gtid_binlog_pos; SHOW MASTER STATUS; XA RECOVER')
+    const before = await traces()
+    const watched = await watch(cluster.target())
+    const { moment } = await watched.untilSeen('an idle primary', (seen) => seen.moment.observations.some(({ nodeId, metrics }) => nodeId === '1' && metrics?.['mariadb.queries'] === 0))
+    expect(moment.observations.find(({ nodeId }) => nodeId === '1')).toMatchObject({ clientAddress: cluster.endpoint(1), metrics: { 'mariadb.rows-changed': 0, 'mariadb.binlog-rate': 0 } })
+    expect(await traces()).toBe(before)
+  })
+
+  test('a primary that only the console cannot reach is no outage', async () => {
+    const relay = await relayTo(cluster.port(1))
+    const watched = await watch({ ...cluster.target(), endpoints: [`127.0.0.1:${relay.port}`] })
+    await watched.untilSaid(/2 standbys follow/)
+    const sinceMs = Date.now()
+    relay.isCut = true
+    await watched.untilFiring('not-observed')
+    expect([(await watched.see()).derivation.writes, await cluster.takesWrite(1), await watched.firedSince(sinceMs)]).toEqual(['unknown', true, ['not-observed']])
+  })
+
   test('a host that is blocked', async () => {
     const { port } = await relayTo(cluster.port(3))
     const target = { ...cluster.target(), endpoints: [`127.0.0.1:${port}`] }
@@ -126,7 +177,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     await cluster.sql(3, 'STOP SLAVE; RESET SLAVE ALL; SET GLOBAL read_only = 0')
     await watched.untilFiring('two-primaries')
     for (const n of [1, 3]) await cluster.sql(n, 'SET GLOBAL read_only = 1')
-    await watched.untilSaid(/^Writes have stopped.*No member is primary/)
+    await watched.untilSaid(/^Writes have stopped.*read_only is on/)
     await cluster.sql(1, 'SET GLOBAL read_only = 0')
     await cluster.follow(3, 1)
     await watched.untilWell()
@@ -136,7 +187,6 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
 describe.skipIf(!hasGalera())('Galera, whose members announce no address', () => {
   let cluster: GaleraCluster
   const watchAll = () => watch({ ...cluster.target(), endpoints: NUMBERS.map((n) => cluster.endpoint(n)) })
-  const tell = (n: number, option: string) => cluster.sql(n, `SET GLOBAL wsrep_provider_options = '${option}'`)
   beforeAll(async () => { cluster = await GaleraCluster.start(false) })
   afterAll(() => cluster.close())
 
@@ -145,17 +195,24 @@ describe.skipIf(!hasGalera())('Galera, whose members announce no address', () =>
     expect(stdout).toMatch(/with Galera.*The address of 2 of the members is not known/s)
   })
 
+  test('the canary is confirmed, and refused by a node that rejects queries', async () => {
+    await cluster.sql(2, CANARY_SETUP)
+    const canary = await canaryAt(cluster, 2)
+    await cluster.sql(2, 'SET GLOBAL wsrep_reject_queries = ALL')
+    const refusal = await canary.write()
+    await cluster.sql(2, 'SET GLOBAL wsrep_reject_queries = NONE')
+    expect([refusal, await canary.write()]).toEqual([expect.stringContaining('WSREP has not yet prepared node'), null])
+  })
+
   test('a member that applies nothing fills its receive queue, and flow control pauses all', async () => {
     const watched = await watchAll()
-    await tell(3, 'gcs.fc_limit=2')
-    const lock = cluster.sql(3, 'SET wsrep_on = 0; LOCK TABLES shop.orders WRITE; SELECT SLEEP(120)').catch(() => undefined)
-    const sleeper = () => cluster.sql(3, "SELECT id FROM information_schema.processlist WHERE state = 'User sleep'")
-    await watched.untilSeen('the lock', async () => (await sleeper()) !== '')
+    await cluster.setOption(3, 'gcs.fc_limit=2')
+    await cluster.hold(3, 'SET wsrep_on = 0; LOCK TABLES shop.orders WRITE')
     const writes = cluster.sql(1, 'INSERT INTO shop.orders VALUES ();'.repeat(40))
     await watched.untilSeen('flow control', ({ derivation: { lag, issues } }) =>
-      issues.some(({ code }) => code === 'mariadb.flow-control') && lag.some(({ name, entries, flow }) => name === 'g3' && !isUnknown(entries) && entries > 1n && flow === 'Synced, flow control'))
-    await cluster.sql(3, `KILL ${await sleeper()}`)
-    await Promise.all([lock, writes])
+      issues.some(({ code }) => code === 'mariadb.flow-control-stall') && lag.some(({ name, entries, flow }) => name === 'g3' && !isUnknown(entries) && entries > 1n && flow === 'Synced, flow control'))
+    await cluster.release(3)
+    await writes
     await watched.untilWell()
   })
 
@@ -163,23 +220,35 @@ describe.skipIf(!hasGalera())('Galera, whose members announce no address', () =>
     const watched = await watchAll()
     await watched.untilWell()
     cluster.servers.pause('m3')
-    await watched.untilSaid(/^Writes go on, unless g3 hangs/)
+    await watched.untilSaid(/^Writes may be (blocked|refused)|g3 (is|has been) silent/)
     await cluster.untilStatus(1, 'wsrep_cluster_size', '2')
     cluster.servers.resume('m3')
     await cluster.untilStatus(1, 'wsrep_cluster_size', '3')
     await watched.untilWell()
 
-    await tell(3, 'gmcast.isolate=1')
+    await cluster.setOption(3, 'gmcast.isolate=1')
     await watched.untilFiring('mariadb.non-primary')
     expect(await cluster.status(3, 'wsrep_cluster_conf_id')).toBe('18446744073709551615')
     await watched.untilSaid(/^Writes go on\. Any member of view \d takes them\. g3 is not in that view; losing one more stops writes\.$/)
-    await tell(3, 'pc.bootstrap=YES')
+    await cluster.setOption(3, 'pc.bootstrap=YES')
     await watched.untilSaid(/g1, g2, g3 take writes in separate views/)
 
     for (const name of ['m3', 'm2']) await cluster.servers.kill(name)
     await watched.untilSaid(/^Writes have stopped.*No member that answers has a majority of the last view\./)
     await watched.untilFiring('quorum-lost')
-    await tell(1, 'pc.bootstrap=YES')
+    await cluster.setOption(1, 'pc.bootstrap=YES')
     expect((await watched.untilSaid(/^Writes go on\./)).derivation.margin).toMatchObject({ voters: 3, needed: 1, canLose: 0 })
   })
+})
+
+test.skipIf(!hasGalera())('an asynchronous replica of a Galera node is a cluster with that node as its primary', async () => {
+  const cluster = await GaleraCluster.withReplica()
+  onTestFinished(() => cluster.close())
+  const said = async (n: number) => (({ code, stdout, stderr }) => [code, stdout + stderr])(await observe(cluster, cluster.endpoint(n)))
+  expect(await said(2)).toEqual([0, expect.stringMatching(/Writes go on\..*1 standby follows.*is also a node of a Galera cluster/s)])
+  expect(await said(1)).toEqual([0, expect.stringMatching(/Writes go on\..*g1 also feeds asynchronous replicas/s)])
+  await cluster.sql(1, 'SET GLOBAL wsrep_reject_queries = ALL')
+  expect(await said(2)).toEqual([4, expect.stringContaining('wsrep_reject_queries is ALL')])
+  await cluster.sql(1, 'SET GLOBAL wsrep_reject_queries = NONE; SET GLOBAL wsrep_on = OFF')
+  expect((await said(1))[1]).toContain('has wsrep_on=OFF')
 })

@@ -1,7 +1,7 @@
 /** Three members of MariaDB with Galera on loopback. They begin with copies of one data folder, so none needs a full state transfer. */
-import { chmodSync, existsSync } from 'node:fs'
+import { chmodSync } from 'node:fs'
 import { until } from '../../support/until'
-import { commandsOfReadme, MariadbServers, NUMBERS } from './mariadb'
+import { commandsOfReadme, COPIER, MariadbServers, NUMBERS, SHOP } from './mariadb'
 import { installed, PATIENCE_MS } from './servers'
 
 const PROVIDER = '/usr/lib/galera/libgalera_smm.so'
@@ -30,30 +30,53 @@ export class GaleraCluster extends MariadbServers {
     const cluster = new GaleraCluster()
     cluster.#announces = announces
     chmodSync(cluster.servers.file('wsrep_sst_position', HAND_OVER), 0o700)
-    await cluster.install(3 * NUMBERS.length)
+    await cluster.install(3 * NUMBERS.length + 1)
     await cluster.#join(1)
-    await cluster.sql(1, `${commandsOfReadme('CREATE USER')} CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY AUTO_INCREMENT)`)
+    await cluster.sql(1, `${commandsOfReadme('CREATE USER quorate ')} ${SHOP}`)
     await cluster.shutDown(1)
     await cluster.copy()
     for (const n of NUMBERS) await cluster.#join(n)
     return cluster
   }
 
-  /** The member leaves the view in order. */
-  async shutDown(n: number): Promise<void> {
-    await this.sql(n, 'SHUTDOWN')
-    await until(`m${n} to end`, PATIENCE_MS, () => !existsSync(`${this.servers.directory}/m${n}.sock`) && this.servers.logOf(`m${n}`).trimEnd().endsWith('Shutdown complete'))
+  /** m1 is a cluster of one node with a binary log, and m2 its asynchronous replica. */
+  static async withReplica(): Promise<GaleraCluster> {
+    const cluster = new GaleraCluster()
+    await cluster.install(3 * NUMBERS.length)
+    await cluster.copy()
+    cluster.run(2, ['--server-id=2', '--log-bin=log', '--read-only'])
+    await cluster.#join(1, '--server-id=1', '--log-bin=log', '--log-slave-updates')
+    await cluster.sql(1, `${COPIER}; ${commandsOfReadme('CREATE USER quorate ')} ${commandsOfReadme('GRANT SLAVE')} ${SHOP}`)
+    await cluster.untilStatus(2, 'Slaves_connected', '0')
+    await cluster.connectTo(2, 1)
+    await until('m2 to have the shop', PATIENCE_MS, () => cluster.sql(2, "SELECT 1 FROM mysql.user WHERE user = 'app'"))
+    return cluster
+  }
+
+  async rejoin(n: number): Promise<void> {
+    this.servers.restart(`m${n}`)
+    await this.untilStatus(n, 'wsrep_local_state_comment', 'Synced')
+  }
+
+  async addArbitrator(): Promise<void> {
+    const listen = `gmcast.listen_addr=tcp://${this.endpoint(3 * NUMBERS.length + 1)}`
+    this.servers.start('garbd', ['garbd', '--group=my_wsrep_cluster', `--address=gcomm://${this.endpoint(NUMBERS.length + 1)}`, `--options=${listen}`])
+    await this.untilStatus(1, 'wsrep_cluster_size', '4')
+  }
+
+  setOption(n: number, option: string): Promise<string> {
+    return this.sql(n, `SET GLOBAL wsrep_provider_options = '${option}'`)
   }
 
   /** Galera's own timers stay: with shorter ones, members fail to join. */
-  async #join(n: number): Promise<void> {
+  async #join(n: number, ...options: string[]): Promise<void> {
     const groupAt = (each: number): string => this.endpoint(NUMBERS.length + each)
     const transferAt = this.endpoint(2 * NUMBERS.length + n)
     this.run(n, [
       '--wsrep-on', `--wsrep-provider=${PROVIDER}`, '--binlog-format=ROW', `--wsrep-node-name=g${n}`, `--wsrep-node-address=${groupAt(n)}`,
       '--wsrep-sst-method=position', `--wsrep-sst-receive-address=${transferAt}`, `--wsrep-cluster-address=gcomm://${NUMBERS.slice(0, n - 1).map(groupAt).join(',')}`,
       `--wsrep-provider-options=gmcast.listen_addr=tcp://${groupAt(n)};ist.recv_addr=${transferAt};gcache.size=4M`,
-      ...(this.#announces ? [`--wsrep-node-incoming-address=${this.endpoint(n)}`] : []),
+      ...(this.#announces ? [`--wsrep-node-incoming-address=${this.endpoint(n)}`] : []), ...options,
     ])
     await this.untilStatus(n, 'wsrep_local_state_comment', 'Synced')
   }

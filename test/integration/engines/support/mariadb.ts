@@ -1,5 +1,5 @@
 /** Three servers of MariaDB on loopback, and a primary with two replicas made of them. */
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Target } from '../../../../src/contract/engines'
 import { freePorts } from '../../support/ports'
@@ -11,6 +11,11 @@ export const hasMariadb = (): boolean => installed('mariadb-server', 'mariadbd',
 /** Each server's number is its server id. */
 export const NUMBERS = [1, 2, 3] as const
 export const MONITOR = { user: 'quorate', password: 'watch-only' }
+/** An application: unlike root, it is bound by `read_only` and `max_connections`. */
+const APP = { user: 'app', password: 'writes' }
+export const SHOP = `CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY AUTO_INCREMENT); GRANT INSERT ON shop.* TO ${APP.user} IDENTIFIED BY '${APP.password}'`
+export const COPIER = "GRANT REPLICATION SLAVE ON *.* TO copier IDENTIFIED BY 'copies'"
+const BLOCKED_AFTER_SECONDS = '2'
 const SMALL = ['--innodb-buffer-pool-size=16M', '--innodb-log-file-size=8M', '--key-buffer-size=128K', '--aria-pagecache-buffer-size=1M', '--innodb-flush-log-at-trx-commit=0', '--debug-no-sync']
 const README = path.join(import.meta.dirname, '../../../../src/main/console/engines/mariadb/README.md')
 
@@ -21,6 +26,7 @@ export const commandsOfReadme = (start: string): string =>
 export class MariadbServers {
   readonly servers = new Servers('mariadb', 'mysql')
   protected ports: readonly number[] = []
+  readonly #options = new Map<number, readonly string[]>()
 
   endpoint(n: number): string {
     return `127.0.0.1:${this.port(n)}`
@@ -37,6 +43,41 @@ export class MariadbServers {
   /** Runs statements as root with MariaDB's own client, and returns the rows without their heading. */
   sql(n: number, statements: string): Promise<string> {
     return this.servers.run(['mariadb', '--no-defaults', `--socket=${this.servers.directory}/m${n}.sock`, '--user=root', '--batch', '--skip-column-names', '--execute', statements])
+  }
+
+  /** Whether an application can connect and commit a row. */
+  takesWrite(n: number): Promise<boolean> {
+    const login = ['--host=127.0.0.1', `--port=${this.port(n)}`, `--user=${APP.user}`, `--password=${APP.password}`]
+    return this.servers.run(['timeout', BLOCKED_AFTER_SECONDS, 'mariadb', '--no-defaults', ...login, '--execute', 'INSERT INTO shop.orders VALUES ()']).then(() => true, () => false)
+  }
+
+  /** Runs statements in a session that then stays, with its locks, until `release`. */
+  async hold(n: number, statements: string): Promise<void> {
+    void this.sql(n, `${statements}; SELECT SLEEP(${PATIENCE_MS / 1_000})`).catch(() => undefined)
+    await until(`m${n} to run ${statements}`, PATIENCE_MS, () => this.#sleeper(n))
+  }
+
+  async release(n: number): Promise<void> {
+    await this.sql(n, `KILL ${await this.#sleeper(n)}`)
+  }
+
+  /** A node of Galera leaves the view in order. */
+  async shutDown(n: number): Promise<void> {
+    await this.sql(n, 'SHUTDOWN')
+    await until(`m${n} to end`, PATIENCE_MS, () => !existsSync(`${this.servers.directory}/m${n}.sock`) && this.servers.logOf(`m${n}`).trimEnd().endsWith('Shutdown complete'))
+  }
+
+  /** Restarts a server with its first options and these. */
+  async restart(n: number, ...options: string[]): Promise<void> {
+    await this.shutDown(n)
+    this.#start(n, [...(this.#options.get(n) ?? []), ...options])
+    await until(`m${n} to start`, PATIENCE_MS, () => this.sql(n, 'SELECT 1').catch(() => ''))
+  }
+
+  /** Makes a server a replica of another. */
+  async connectTo(n: number, source: number, channel = ''): Promise<void> {
+    await this.sql(n, `CHANGE MASTER '${channel}' TO MASTER_HOST = '127.0.0.1', MASTER_PORT = ${this.port(source)}, MASTER_USER = 'copier', MASTER_PASSWORD = 'copies',
+      MASTER_USE_GTID = current_pos, MASTER_CONNECT_RETRY = 1; START SLAVE '${channel}'`)
   }
 
   async status(n: number, name: string): Promise<string> {
@@ -70,6 +111,15 @@ export class MariadbServers {
   }
 
   protected run(n: number, options: readonly string[]): void {
+    this.#options.set(n, options)
+    this.#start(n, options)
+  }
+
+  #sleeper(n: number): Promise<string> {
+    return this.sql(n, "SELECT id FROM information_schema.processlist WHERE state = 'User sleep'")
+  }
+
+  #start(n: number, options: readonly string[]): void {
     const { directory } = this.servers
     this.servers.start(`m${n}`, ['mariadbd', '--no-defaults', `--datadir=${directory}/m${n}`, `--socket=${directory}/m${n}.sock`, '--bind-address=127.0.0.1', `--port=${this.port(n)}`, ...SMALL, ...options], {
       PATH: `${directory}:${process.env['PATH'] ?? ''}:/usr/sbin`,
@@ -86,8 +136,7 @@ export class MariadbCluster extends MariadbServers {
     await cluster.copy()
     for (const n of NUMBERS) cluster.run(n, [`--server-id=${n}`, '--log-bin=log', '--relay-log=relay', '--log-slave-updates', '--read-only', '--rpl-semi-sync-slave-enabled', ...prepare(cluster.servers, n)])
     for (const n of NUMBERS) await cluster.untilStatus(n, 'Slaves_connected', '0')
-    await cluster.sql(1, `SET GLOBAL read_only = 0; CREATE USER copier IDENTIFIED BY 'copies'; GRANT REPLICATION SLAVE ON *.* TO copier;
-      ${commandsOfReadme('CREATE USER')} ${commandsOfReadme('GRANT')} CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY AUTO_INCREMENT);
+    await cluster.sql(1, `SET GLOBAL read_only = 0; ${COPIER}; ${commandsOfReadme('CREATE USER quorate ')} ${commandsOfReadme('GRANT SLAVE')} ${commandsOfReadme('GRANT REPLICATION')} ${SHOP};
       SET GLOBAL rpl_semi_sync_master_timeout = ${PATIENCE_MS}, rpl_semi_sync_master_enabled = 1`)
     for (const n of [2, 3]) await cluster.follow(n, 1)
     return cluster
@@ -95,8 +144,8 @@ export class MariadbCluster extends MariadbServers {
 
   /** Makes a server a replica, and waits until it has caught up. */
   async follow(n: number, source: number): Promise<void> {
-    await this.sql(n, `STOP SLAVE; CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = ${this.port(source)}, MASTER_USER = 'copier', MASTER_PASSWORD = 'copies',
-      MASTER_USE_GTID = current_pos, MASTER_CONNECT_RETRY = 1; START SLAVE`)
+    await this.sql(n, 'STOP SLAVE')
+    await this.connectTo(n, source)
     await this.untilStatus(n, 'Slave_running', 'ON')
     await this.catchUp(n, source)
   }
