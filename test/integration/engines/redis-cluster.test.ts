@@ -13,7 +13,7 @@ describe.skipIf(!redisInstalled())('Redis Cluster', () => {
     const epochOf = async (name: string) => ({ kind: 'redis-epoch', value: BigInt(await redis.field(name, 'cluster_my_epoch', 'cluster', 'info')) })
     const watched = await watch(redis.target())
     const whole = await watched.untilWell()
-    expect(await labelOf(watched)).toBe(`Redis Cluster ${await redis.field(primary, 'redis_version')}`)
+    expect(await labelOf(watched)).toBe(await redis.product(primary, 'Cluster '))
     expect(whole.sentence).toMatch(/^Writes go on\..*3 shards/)
     for (const [at, name] of redis.names.entries()) {
       expect(groupAt(whole, name)).toMatchObject({ groupId: `shard-${(at % 3) + 1}`, role: at < 3 ? 'primary' : 'replica', leaderId: await redis.idOf(redis.primaries[at % 3] ?? ''), fence: await epochOf(name), failover: 'automatic' })

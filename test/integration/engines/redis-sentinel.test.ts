@@ -13,7 +13,7 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     const [primary = '', replica = ''] = redis.data
     const watched = await watch(redis.target())
     const whole = await watched.untilSeen('six members', ({ moment, derivation }) => moment.expected.length === 6 && derivation.state === 'quorate')
-    expect(await labelOf(watched)).toBe(`Redis ${await redis.field(primary, 'redis_version')} with Sentinel`)
+    expect(await labelOf(watched)).toBe(`${await redis.product(primary)} with Sentinel`)
     await watched.untilSaid(new RegExp(`^Writes go on\\. ${primary} leads \\(epoch 0\\)\\. 2 standbys follow.* 3 of 3 watchers agree`))
     for (const name of redis.sentinels) expect(groupAt(whole, name)).toMatchObject({ kind: 'watchers', leaderId: idAt(whole, await redis.primary()), needed: 2, fence: { value: 0n } })
 

@@ -36,7 +36,9 @@ export const withPort = (host: string, port: number | string): string => (/^(\[[
 
 export const exampleOf = ({ id, defaultPort }: EngineDescription): string => `${id}://10.0.0.1:${String(defaultPort)}`
 
-export const isSecure = ({ tls }: EngineDescription, scheme: string): boolean => 'scheme' in tls && scheme === tls.scheme
+/** Each of the other schemes takes the same suffix for TLS as the engine's own. */
+export const isSecure = ({ id, tls, otherSchemes = [] }: Expected, scheme: string): boolean =>
+  'scheme' in tls && [id, ...otherSchemes].some((plain) => scheme === tls.scheme.replace(id, plain))
 
 /** Null if the text has no scheme. */
 export function splitAddress(text: string, engines: readonly Expected[]): Address | null {

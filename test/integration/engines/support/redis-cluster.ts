@@ -10,8 +10,8 @@ export class RedisCluster extends RedisServers {
   primaries: readonly string[] = []
   replicas: readonly string[] = []
 
-  static async start(): Promise<RedisCluster> {
-    const [redis, names, buses] = [new RedisCluster(), await freeNames(6), (await freeNames(6)).map(portOf)]
+  static async start(programs?: string | null): Promise<RedisCluster> {
+    const [redis, names, buses] = [new RedisCluster(programs), await freeNames(6), (await freeNames(6)).map(portOf)]
     redis.primaries = names.slice(0, 3)
     redis.replicas = names.slice(3)
     for (const [at, name] of names.entries()) {

@@ -6,8 +6,8 @@ export class RedisSentinel extends RedisServers {
   data: readonly string[] = []
   sentinels: readonly string[] = []
 
-  static async start(): Promise<RedisSentinel> {
-    const [redis, names] = [new RedisSentinel(), await freeNames(6)]
+  static async start(programs?: string | null): Promise<RedisSentinel> {
+    const [redis, names] = [new RedisSentinel(programs), await freeNames(6)]
     redis.data = names.slice(0, 3)
     redis.sentinels = names.slice(3)
     await redis.replicate(redis.data)

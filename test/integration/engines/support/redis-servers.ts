@@ -1,10 +1,12 @@
 /** Servers and sentinels of Redis, named by their addresses. Each has a password, and the monitoring user of the engine's README. */
 import { readFileSync } from 'node:fs'
+import path from 'node:path'
 import type { Target } from '../../../../src/contract/engines'
 import { present } from '../../../../src/core/base'
 import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { installed, PATIENCE_MS, Servers } from './servers'
+import { chosenPrograms } from './versions'
 
 export const redisInstalled = (): boolean => installed('redis-server redis-sentinel', 'redis-server', 'redis-sentinel', 'redis-cli')
 
@@ -13,9 +15,12 @@ export const MONITOR = { user: 'quorate', password: 'monitor-sesame' }
 /** Failures are noticed this late until a test asks for one, so that a stalled machine causes no failover. */
 export const LENIENT_MS = 120_000
 
+/** A write that takes longer counts as blocked. */
+const WRITE_SECONDS = '2'
+
 const README = readFileSync(new URL('../../../../src/main/console/engines/redis/README.md', import.meta.url), 'utf8')
 
-export const monitorOf = (kind: 'Server' | 'Sentinel' | 'Cluster'): string =>
+export const monitorOf = (kind: 'Server' | 'Sentinel' | 'Cluster' | 'Canary'): string =>
   `user ${present(new RegExp(`- ${kind}: \`ACL SETUSER (.*)\``).exec(README)?.[1], 'the README has the command').replace('PASSWORD', MONITOR.password)}`
 
 export const portOf = (name: string): string => name.slice(name.indexOf(':') + 1)
@@ -23,19 +28,40 @@ export const freeNames = async (count: number): Promise<string[]> => (await free
 export const targetAt = (name: string, more: Partial<Target> = {}): Target => ({ engine: 'redis', endpoints: [name], tls: null, auth: MONITOR, ...more })
 
 export class RedisServers extends Servers {
-  constructor() {
+  readonly #programs: string
+
+  /** `programs` is a folder; null: those on the path. Valkey has its programs under the names of Redis too. */
+  constructor(programs = chosenPrograms('redis-server')) {
     super('redis')
+    this.#programs = programs ?? ''
   }
 
   /** Later lines of `settings` go before earlier ones. */
   launch(name: string, program: 'redis-server' | 'redis-sentinel', settings: readonly string[]): void {
     const ofData = ['save ""', `masterauth ${ADMIN_PASSWORD}`, 'repl-diskless-sync-delay 0', 'repl-timeout 600']
     const lines = [`port ${portOf(name)}`, 'bind 127.0.0.1', `dir ${this.folder(portOf(name))}`, `requirepass ${ADMIN_PASSWORD}`, ...(program === 'redis-server' ? ofData : []), ...settings]
-    this.start(name, [program, this.file(`${portOf(name)}.conf`, `${lines.join('\n')}\n`)])
+    // With the signal ignored, a limit on the size of files acts like a full disk.
+    this.start(name, ['env', '--ignore-signal=XFSZ', path.join(this.#programs, program), this.file(`${portOf(name)}.conf`, `${lines.join('\n')}\n`)])
   }
 
   cli(name: string, ...argv: readonly string[]): Promise<string> {
     return this.run(['redis-cli', '-p', portOf(name), ...argv], { REDISCLI_AUTH: ADMIN_PASSWORD })
+  }
+
+  /** Sends a command that blocks, and does not wait for it. */
+  send(name: string, ...argv: readonly string[]): void {
+    this.start(`${name} ${argv.join(' ')}`, ['redis-cli', '-p', portOf(name), ...argv], { REDISCLI_AUTH: ADMIN_PASSWORD })
+  }
+
+  async takesWrite(name: string, key = 'probe'): Promise<boolean> {
+    const command = ['timeout', WRITE_SECONDS, 'redis-cli', '-p', portOf(name), 'set', key, 'x'] as const
+    return (await this.run(command, { REDISCLI_AUTH: ADMIN_PASSWORD }).catch(() => '')) === 'OK'
+  }
+
+  /** As people call it, with `mode` between name and version. */
+  async product(name: string, mode = ''): Promise<string> {
+    const valkey = await this.field(name, 'valkey_version')
+    return valkey === '' ? `Redis ${mode}${await this.field(name, 'redis_version')}` : `Valkey ${mode}${valkey}`
   }
 
   /** One value of INFO, or of another command that answers like it. */
@@ -48,10 +74,10 @@ export class RedisServers extends Servers {
   }
 
   /** The first becomes the primary of the others. */
-  async replicate([primary = '', ...replicas]: readonly string[]): Promise<void> {
-    this.launch(primary, 'redis-server', [monitorOf('Server')])
+  async replicate([primary = '', ...replicas]: readonly string[], settings: readonly string[] = []): Promise<void> {
+    this.launch(primary, 'redis-server', [monitorOf('Server'), ...settings])
     await this.untilAll([primary], /PONG/, 'ping')
-    for (const name of replicas) this.launch(name, 'redis-server', [monitorOf('Server'), `replicaof 127.0.0.1 ${portOf(primary)}`])
+    for (const name of replicas) this.launch(name, 'redis-server', [monitorOf('Server'), ...settings, `replicaof 127.0.0.1 ${portOf(primary)}`])
     await this.untilAll(replicas, /master_link_status:up/, 'info', 'replication')
   }
 }

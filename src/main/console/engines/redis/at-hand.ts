@@ -3,15 +3,17 @@ import type { AtHand } from '../at-hand'
 export const AT_HAND: AtHand = {
   // A server writes its address over its command line.
   traces: {
-    programs: ['redis-server', 'redis-sentinel'], files: ['/etc/redis/*.conf', '/etc/redis.conf', '/etc/redis-sentinel.conf'], port: /(?:^(?:tls-)?port +|--(?:tls-)?port +|redis-\w+ \S*:)([1-9]\d*)/,
+    programs: ['redis-server', 'redis-sentinel', 'valkey-server', 'valkey-sentinel'],
+    files: ['/etc/redis/*.conf', '/etc/redis.conf', '/etc/redis-sentinel.conf', '/etc/valkey/*.conf'],
+    port: /(?:^(?:tls-)?port +|--(?:tls-)?port +|(?:redis|valkey)-\w+ \S*:)([1-9]\d*)/,
   },
   hasLonePassword: true,
   tool: {
-    programs: ['redis-cli'],
+    programs: ['redis-cli', 'valkey-cli'],
     flags: {
       '-h': 'host', '-p': 'port', '-u': 'address', '-a': 'password', '--pass': 'password', '--user': 'user', '--cacert': 'ca', '--cert': 'certificate', '--key': 'key', '--sni': 'serverName', '-n': 'unused',
     },
     switches: { '--tls': 'tls', '--insecure': 'insecure' },
-    variables: { REDISCLI_AUTH: 'password' },
+    variables: { REDISCLI_AUTH: 'password', VALKEYCLI_AUTH: 'password' },
   },
 }

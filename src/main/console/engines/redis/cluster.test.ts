@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest'
 import { answerOfNode } from './cluster'
 import type { Fields } from './fields'
-import { at, attached, changed, NODES, NODES_AFTER_FAILOVER, PRIMARY, REPLICA, STATE, type Play } from './recorded.fixture'
+import { at, attached, changed, hangs, NODES, NODES_AFTER_FAILOVER, PRIMARY, REPLICA, STATE, VALKEY, type Play } from './recorded.fixture'
 
 const PORTS = [27_021, 27_022, 27_023, 27_024, 27_025, 27_026]
 const FIRST_ID = '097a92fb5be69eb83774dd7de6f1d0dbeae6a8f1'
 const SECOND_ID = '32a1fe84f7112ee394d2985cd4e34ef0357e04ef'
 
-function node(port: number, nodes: string, state: Fields = STATE): Play {
+function node(port: number, nodes: string, state: Fields = STATE, changes: Record<string, string> = {}): Play {
   const own = nodes.replace(new RegExp(`:${port}@\\S+ `), '$&myself,')
-  return (asked) => answerOfNode(asked(own.includes('myself,master') ? changed(PRIMARY, { slave0: '', slave1: '' }) : REPLICA), state, own, false)
+  return (asked) => answerOfNode(asked(changed(own.includes('myself,master') ? PRIMARY : REPLICA, { slave0: '', slave1: '', ...changes })), state, own, false)
 }
 
 async function clusterOf(first = NODES, ports = PORTS) {
@@ -90,6 +90,61 @@ test('a replica that is cut off, or was reset, stops no writes', async () => {
 test('another cluster at the same address is not taken for this one', async () => {
   const seen = await (await clusterOf()).become(NODES.replaceAll(/\b[0-9a-f]{4}(?=[0-9a-f]{36}\b)/g, 'ffff'))
   expect([seen.names.length, seen.said(27_022)?.reason]).toEqual([6, expect.stringContaining('belongs to another cluster')])
+})
+
+test('Valkey has its own name, and the canary writes to the shard of its slot', async () => {
+  const plays = new Map(PORTS.map((port) => [at(port), node(port, NODES, STATE, VALKEY)]))
+  const groupIds = new Set<string | undefined>()
+  plays.set(at(27_021), (asked) => {
+    const answer = node(27_021, NODES, STATE, VALKEY)(asked)
+    groupIds.add(answer.canaryGroupId)
+    return answer
+  })
+  const seen = await attached(at(27_021), plays)()
+  expect([seen.label, [...groupIds], seen.said(27_024)?.clientAddress]).toEqual(['Valkey Cluster 9.1.0', ['shard-2'], at(27_024)])
+})
+
+test.each([
+  ['is full', STATE, { maxmemory: '1048576' }],
+  ['is alone in calling the cluster down', changed(STATE, { cluster_state: 'fail' }), {}],
+  ['has given up slots, and full coverage is not required', changed(STATE, { cluster_slots_assigned: '16374' }), {}],
+])('writes are partial if one primary %s', async (_story, state, changes) => {
+  const { plays, look } = await clusterOf()
+  plays.set(at(27_021), node(27_021, NODES, state, changes))
+  expect((await look()).derivation).toMatchObject({ writes: 'partial', need: 'needs-you' })
+})
+
+test.each([
+  ['cluster-replica-no-failover yes', NODES.replace('27126 slave', '27126 slave,nofailover')],
+  ['(fail)', NODES.replace('27126 slave', '27126 slave,fail')],
+  ['cluster_size 2', NODES.replace(/27123 master - (.*) 10923-16383/, `27123 slave ${SECOND_ID} $1`).replace(/27125 slave \S+/, `27125 slave ${SECOND_ID}`).replace('-10922', '-16383')],
+])('a replica cannot take over: %s', async (setting, nodes) => {
+  const { first } = await clusterOf(nodes)
+  expect([first.derivation.writes, first.derivation.margin.canLose, first.text]).toEqual(['accepted', 0, expect.stringContaining(setting)])
+})
+
+test('with two replicas in each shard, the votes allow only one primary to fail at once', async () => {
+  const more = [...NODES.matchAll(/^\w{4}(\w+) 127.0.0.1:2702(\d@\S+ slave .*\n)/gm)].map(([, id = '', rest = '']) => `ffff${id} 127.0.0.1:2703${rest}`)
+  const { first } = await clusterOf(NODES + more.join(''), [...PORTS, 27_034, 27_035, 27_036])
+  expect(first.text).toBe('Writes go on. Each of 3 shards can lose 2. Failovers need a majority of the 3 primaries, so 1 of them may fail at once.')
+})
+
+test('the entry of a wiped replica is no member once the node has joined again, at a first look and later', async () => {
+  const [old = ''] = NODES.split('\n')
+  const stale = `${old.replace('127.0.0.1:27026@27126 slave', ':0@0 slave,fail,noaddr').replace('connected', 'disconnected')}\n`
+  const rejoined = NODES.replace('4f95', 'aaaa') + stale
+  const lacking = await clusterOf(NODES.replace(`${old}\n`, stale), PORTS.slice(0, 5))
+  expect(lacking.first.derivation.state).toBe('at-risk')
+  for (const seen of [(await clusterOf(rejoined)).first, await (await clusterOf()).become(rejoined), await lacking.become(rejoined)]) {
+    expect(seen).toMatchObject({ text: 'Writes go on. Each of 3 shards can lose 1.', codes: ['redis.stale-node'], names: PORTS.map(at), derivation: { need: 'well' } })
+  }
+})
+
+test.each([['0', 'not-observed'], ['1798224753000', 'node-failed']])('a primary times out, and the bus has a ping of %s open: %s', async (ping, code) => {
+  const { plays, look, become } = await clusterOf()
+  await become(NODES.replace('27121 master - 0', `27121 master - ${ping}`))
+  plays.set(at(27_021), hangs)
+  expect((await look()).codes.filter((each) => ['not-observed', 'node-failed'].includes(each))).toEqual([code])
 })
 
 test('half a line cannot be read', async () => {

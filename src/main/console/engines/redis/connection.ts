@@ -36,12 +36,21 @@ function framing(): (part: Buffer) => void {
 /** The error reply to a command. */
 export class Refusal extends Error {
   readonly command: readonly string[]
+  /** Its first word, such as NOPERM. */
+  readonly code: string
 
   constructor(command: readonly string[], message: string) {
     super(message)
     this.command = command
+    this.code = message.split(' ', 1)[0] ?? ''
   }
 }
+
+/** Null if the command succeeds. */
+export const refusalOf = (reply: Promise<unknown>): Promise<Refusal | null> => reply.then(() => null, (error: unknown) => {
+  if (error instanceof Refusal) return error
+  throw error
+})
 
 export interface Connection {
   /** Rejects with a `Refusal` for an error reply. */

@@ -1,6 +1,6 @@
 /** Redis tells nearly everything as names with texts. Pure. What throws here is told as an answer that cannot be read. */
 import * as v from 'valibot'
-import type { Measured } from '../../../../core/observation'
+import { knownOr, type Measured } from '../../../../core/observation'
 import { endpointAt } from '../membership'
 import { NOT_REPORTED } from '../said'
 
@@ -42,6 +42,9 @@ export const counterOf = (text = ''): Measured<bigint> => (COUNTER.test(text) ? 
 
 /** For figures that bear rounding. */
 export const amountOf = (text = ''): Measured<number> => (COUNTER.test(text) ? Number(text) : NOT_REPORTED)
+
+/** For arithmetic. NaN fails every comparison, so a missing field proves nothing. */
+export const numberOf = (fields: Fields, name: string, otherwise = Number.NaN): number => knownOr(amountOf(fields.get(name)), otherwise)
 
 /** Null unless something can be connected to there. */
 export const addressOf = (host = '', port = ''): string | null =>

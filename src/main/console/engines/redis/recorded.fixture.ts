@@ -1,14 +1,17 @@
 /** Answers of Redis 7.0.15, trimmed to the fields that are read, and a console that is given them. */
+import { present } from '../../../../core/base'
 import { derive, DEFAULT_THRESHOLDS, say } from '../../../../core/observe'
 import { sentencesOfRules } from '../../../../contract/engines'
 import type { Answer } from '../engine'
 import { ObservedCluster } from '../observed'
 import { NOT_REPORTED } from '../said'
 import { driverOf } from '../session'
-import { refused, TroubleError } from '../trouble'
+import { refused, timedOut, TroubleError } from '../trouble'
+import { createActivity } from './activity'
 import { REDIS } from './description'
 import { fieldsOf, pairsOf, type Fields } from './fields'
-import type { Asked } from './server'
+import type { Asked } from './info'
+import { answerOfSentinel, answerOfServer, helloOf, type Hello, type Watched } from './sentinel'
 
 export const NOW_MS = 1_798_224_757_906
 export const at = (port: number): string => `127.0.0.1:${port}`
@@ -16,7 +19,7 @@ export const changed = (fields: Fields, changes: Readonly<Record<string, string>
 
 const SERVER = 'redis_version:7.0.15 server_time_usec:1798224757906210 connected_clients:7 maxclients:10000'
 const DATA = `${SERVER} redis_mode:standalone used_memory:1514448 used_memory_rss:12763136 total_system_memory:25273532416 maxmemory:0 maxmemory_policy:noeviction loading:0
-  rdb_last_bgsave_status:ok master_replid:031adffe5bb6a99e0a4f5699e18aa06fe3837d72 master_repl_offset:101630 repl_backlog_active:1 repl_backlog_size:1048576 repl_backlog_first_byte_offset:1`
+  rdb_changes_since_last_save:5 rdb_last_bgsave_status:ok master_replid:031adffe5bb6a99e0a4f5699e18aa06fe3837d72 master_repl_offset:101630 repl_backlog_active:1 repl_backlog_size:1048576 repl_backlog_first_byte_offset:1`
 
 /** The replica at 27003 was stopped 3 s before. */
 export const PRIMARY = fieldsOf(`${DATA} run_id:71aab469e1b07f58ba997c8eda4889066899fd9b role:master
@@ -39,6 +42,9 @@ export const SENTINELS = [
 export const HELLO = '127.0.0.1,27012,8da373738d23b106678b5f80cb232f1cb03cdb62,0,shop,127.0.0.1,27001,0'
 export const NO_QUORUM = 'NOQUORUM 1 usable Sentinels. Not enough available Sentinels to reach the specified quorum for this master'
 
+/** What Valkey 9.1.0 adds or changes. */
+export const VALKEY = { redis_version: '7.2.4', server_name: 'valkey', valkey_version: '9.1.0', paused_reason: 'none', paused_actions: 'none' }
+
 export const STATE = fieldsOf('cluster_state:ok cluster_slots_assigned:16384 cluster_slots_ok:16384 cluster_slots_pfail:0 cluster_slots_fail:0 cluster_known_nodes:6 cluster_size:3', ' ')
 /** Without the flag `myself`. */
 export const NODES = `4f95e9bb1bc047726b21320962ec3936d561b700 127.0.0.1:27026@27126 slave 097a92fb5be69eb83774dd7de6f1d0dbeae6a8f1 0 1798224758071 1 connected
@@ -55,17 +61,35 @@ export const NODES_AFTER_FAILOVER = NODES
 /** What a member answers. `asked` makes the question from its INFO. */
 export type Play = (asked: (info: Fields, more?: Partial<Asked>) => Asked) => Answer
 
+export const hangs: Play = (asked) => { throw new TroubleError(timedOut(asked(PRIMARY).endpoint, 'status', 1_500)) }
+export const OTHER_REPLICA = changed(REPLICA, { run_id: '98a3e9e2d74693dc53fe98706a03e70c71fe1ba4' })
+export const HEARD = [present(helloOf(HELLO), 'it was recorded')]
+export const server = (info: Fields, hellos: readonly Hello[] = [], more = {}): Play => (asked) => answerOfServer(asked(info, more), { master: undefined, hasSentinels: hellos.length > 0, hellos, news: hellos })
+export const sentinel = (index: number, more: Partial<Watched> = {}): Play => (asked) => answerOfSentinel(asked(SENTINEL), {
+  master: undefined, run: SENTINELS[index]?.get('runid') ?? '', primary: WATCHED, replicas: REPLICAS, sentinels: SENTINELS.toSpliced(index, 1), noQuorum: null, ...more,
+})
+export const replication = (hellos: readonly Hello[] = []) => new Map([PRIMARY, REPLICA, OTHER_REPLICA].map((info, index) => [at(27_001 + index), server(info, hellos)]))
+export const withSentinels = (more: Partial<Watched> = {}) => new Map([...replication(HEARD), ...SENTINELS.map((_, index) => [at(27_011 + index), sentinel(index, more)] as const)])
+
 /** Members that `plays` lacks refuse connections. Each call of the result looks at the cluster as `plays` has it then. */
 export function attached(endpoint: string, plays: ReadonlyMap<string, Play>) {
-  const driver = driverOf(REDIS, (line) => ({ read: async (known) => {
-    const play = plays.get(line.endpoint)
-    if (play === undefined) throw new TroubleError(refused(line.endpoint))
-    return play((value, more) => ({ info: { value, askedAtMs: NOW_MS, rttMs: 1 }, endpoint: line.endpoint, known, certificateEndsAtMs: Infinity, replicasToWrite: NOT_REPORTED, ...more }))
-  } }))
+  let elapsedMs = 0
+  const driver = driverOf(REDIS, ({ endpoint: asked }) => {
+    const activityOf = createActivity()
+    return { read: async (known) => {
+      const play = plays.get(asked)
+      if (play === undefined) throw new TroubleError(refused(asked))
+      return play((value, more) => ({
+        info: { value, askedAtMs: NOW_MS, rttMs: 1 }, activity: activityOf(value, elapsedMs), endpoint: asked, known, certificateEndsAtMs: Infinity,
+        replicasToWrite: NOT_REPORTED, isPingRefused: NOT_REPORTED, ...more,
+      }))
+    } }
+  })
   const cluster = new ObservedCluster({
     clusterId: 'c', engine: { ...REDIS, driver: async () => driver }, target: { endpoints: [endpoint], tls: null, auth: null }, tls: null, tunnels: null, withheld: null, nowMs: () => NOW_MS, timeoutMs: 60_000,
   })
-  return async () => {
+  return async (afterMs = 2_000) => {
+    elapsedMs += afterMs
     await cluster.discover()
     const moment = cluster.moment()
     const derivation = derive(moment, NOW_MS, { ...DEFAULT_THRESHOLDS, engineRules: Object.fromEntries(REDIS.rules.map((rule) => [rule.code, rule])) })

@@ -7,7 +7,119 @@ const OWN = 'Quorate'
 const MINUTE_MS = 60_000
 
 export const RULES: readonly EngineRule[] = [{
-  code: 'redis.cluster-down', severity: 'critical', limit: null, pendingForMs: 2_000, stopsWrites: true, source: OWN,
+  code: 'redis.out-of-memory', severity: 'critical', limit: null, pendingForMs: 1_000, source: OWN,
+  words: {
+    en: {
+      title: 'Redis is full', says: '{name} has reached maxmemory, and has no key that it may evict (maxmemory-policy {detail}).',
+      cause: 'The data has filled maxmemory. Commands that need memory get OOM; reads and deletions still work.',
+      advice: 'Raise maxmemory, delete keys, or choose a maxmemory-policy that may evict them.',
+    },
+    'zh-CN': {
+      title: 'Redis 内存已满', says: '{name} 已达到 maxmemory，且没有可淘汰的键（maxmemory-policy {detail}）。',
+      cause: '数据已占满 maxmemory。需要内存的命令会收到 OOM；读取和删除仍可执行。',
+      advice: '调大 maxmemory、删除键，或改用允许淘汰这些键的 maxmemory-policy。',
+    },
+  },
+}, {
+  code: 'redis.paused', severity: 'critical', limit: null, pendingForMs: 2_000, source: OWN,
+  words: {
+    en: {
+      title: 'Writes are paused', says: '{name} has paused writes ({detail}).',
+      cause: 'CLIENT PAUSE was run, or a failover or a shutdown waits for a replica to catch up.',
+      advice: 'Wait for it to end. CLIENT UNPAUSE, FAILOVER ABORT or SHUTDOWN ABORT ends it sooner.',
+    },
+    'zh-CN': {
+      title: '写入已暂停', says: '{name} 已暂停写入（{detail}）。',
+      cause: '有人执行了 CLIENT PAUSE，或故障转移、关机正在等待副本追上。',
+      advice: '等待其结束，或用 CLIENT UNPAUSE、FAILOVER ABORT 或 SHUTDOWN ABORT 提前结束。',
+    },
+  },
+}, {
+  code: 'redis.writes-stalled', severity: 'warning', limit: null, pendingForMs: 5_000, source: OWN,
+  words: {
+    en: {
+      title: 'Writes may be paused', says: 'Clients of {name} wait, and no key changes.',
+      cause: 'CLIENT PAUSE holds writes back, which Redis does not report. Or the clients wait in WAIT, or for a module.',
+      advice: 'Look for the flag b in CLIENT LIST. CLIENT UNPAUSE ends a pause.',
+    },
+    'zh-CN': {
+      title: '写入可能已暂停', says: '{name} 的客户端在等待，且没有键发生变化。',
+      cause: 'CLIENT PAUSE 挡住了写入，而 Redis 不报告这一点；也可能是客户端在 WAIT 中或在等待某个模块。',
+      advice: '在 CLIENT LIST 中查找标志 b。CLIENT UNPAUSE 可结束暂停。',
+    },
+  },
+}, {
+  code: 'redis.busy', severity: 'critical', limit: null, pendingForMs: 1_000, source: OWN,
+  words: {
+    en: {
+      title: 'A script blocks the primary', says: '{name} runs a long script, and answers other commands with BUSY.',
+      cause: 'A script, a function or a module command has run for longer than busy-reply-threshold.',
+      advice: 'Run SCRIPT KILL or FUNCTION KILL. If the script has written already, wait, or run SHUTDOWN NOSAVE, which loses what is not saved.',
+    },
+    'zh-CN': {
+      title: '脚本阻塞了主节点', says: '{name} 正在运行耗时脚本，对其他命令返回 BUSY。',
+      cause: '某个脚本、函数或模块命令的运行时间超过了 busy-reply-threshold。',
+      advice: '运行 SCRIPT KILL 或 FUNCTION KILL。若脚本已写入数据，只能等待，或运行 SHUTDOWN NOSAVE（会丢失未保存的数据）。',
+    },
+  },
+}, {
+  code: 'redis.primary-loading', severity: 'critical', limit: null, pendingForMs: 2_000, source: OWN,
+  words: {
+    en: {
+      title: 'The primary is loading its data', says: '{name} is loading its data, and answers commands with LOADING.',
+      cause: 'The primary has restarted, and reads its snapshot or its AOF.',
+      advice: 'Wait. INFO persistence tells how far it is.',
+    },
+    'zh-CN': {
+      title: '主节点正在加载数据', says: '{name} 正在加载数据，对命令返回 LOADING。',
+      cause: '主节点刚刚重启，正在读取快照或 AOF。',
+      advice: '请等待。INFO persistence 会显示进度。',
+    },
+  },
+}, {
+  code: 'redis.maxclients', severity: 'critical', limit: null, pendingForMs: 2_000, source: OWN,
+  words: {
+    en: {
+      title: 'The primary takes no new connection', says: '{name} has reached maxclients: only clients that are connected can write.',
+      cause: 'Clients leave connections open, or maxclients is low.',
+      advice: 'Close idle connections, or raise maxclients from a connection that is open.',
+    },
+    'zh-CN': {
+      title: '主节点不再接受新连接', says: '{name} 已达到 maxclients：只有已连接的客户端才能写入。',
+      cause: '客户端未关闭连接，或 maxclients 太小。',
+      advice: '关闭空闲连接，或通过已有连接调大 maxclients。',
+    },
+  },
+}, {
+  code: 'redis.min-replicas-unknown', severity: 'warning', limit: null, pendingForMs: 10_000, isEffect: true, source: OWN,
+  words: {
+    en: {
+      title: 'The primary may lack replicas', says: '{name} may need more good replicas than its {value}: min-replicas-to-write cannot be read.',
+      cause: 'A replica is missing, or writes were refused with NOREPLICAS before, and none has been tried since.',
+      advice: 'Bring missing replicas back. Switch the canary on, or grant the monitoring user +config|get.',
+    },
+    'zh-CN': {
+      title: '主节点的副本可能不足', says: '{name} 有 {value} 个正常副本，可能不够：无法读取 min-replicas-to-write。',
+      cause: '有副本缺失，或此前有写入因 NOREPLICAS 被拒绝，而之后还没有人尝试写入。',
+      advice: '恢复缺失的副本。开启金丝雀写入，或为监控用户授予 +config|get。',
+    },
+  },
+}, {
+  code: 'redis.writable-replica', severity: 'info', limit: null, pendingForMs: 0, isLayout: true, source: OWN,
+  words: {
+    en: {
+      title: 'A replica takes writes', says: '{name} is a writable replica.',
+      cause: 'replica-read-only is off. What is written there stays there, and becomes the data of all if the replica is promoted.',
+      advice: 'If that is not meant, set replica-read-only yes.',
+    },
+    'zh-CN': {
+      title: '副本接受写入', says: '{name} 是可写副本。',
+      cause: 'replica-read-only 已关闭。写入该副本的数据只留在那里；若它被提升，这些数据就会成为主节点的数据。',
+      advice: '若非有意如此，请设置 replica-read-only yes。',
+    },
+  },
+}, {
+  code: 'redis.cluster-down', severity: 'critical', limit: null, pendingForMs: 2_000, source: OWN,
   words: {
     en: {
       title: 'The cluster is down', says: 'The cluster is down, by the word of {reporting} of the {answering} members that answer: {reporters}.',
@@ -21,7 +133,7 @@ export const RULES: readonly EngineRule[] = [{
     },
   },
 }, {
-  code: 'redis.slots-uncovered', severity: 'critical', limit: null, pendingForMs: 10_000, isEffect: true, source: OWN,
+  code: 'redis.slots-uncovered', severity: 'critical', limit: null, pendingForMs: 2_000, isEffect: true, stopsSomeWrites: true, source: OWN,
   words: {
     en: {
       title: 'Slots without a primary', says: 'No primary serves {value} of the 16,384 slots.',
@@ -91,6 +203,34 @@ export const RULES: readonly EngineRule[] = [{
     },
   },
 }, {
+  code: 'redis.stale-node', severity: 'info', limit: null, pendingForMs: 5_000, source: OWN,
+  words: {
+    en: {
+      title: 'The cluster remembers a replaced node', says: 'The entry {subject} is left over from a node that was replaced (noaddr).',
+      cause: 'A node came back without its nodes.conf, and joined under a new id.',
+      advice: 'Run CLUSTER FORGET with that id on each node, all within 60 s.',
+    },
+    'zh-CN': {
+      title: '集群仍记得已被替换的节点', says: '条目 {subject} 是已被替换的节点遗留的（noaddr）。',
+      cause: '某个节点丢失 nodes.conf 后重新启动，并以新的 ID 加入。',
+      advice: '在 60 秒内，在每个节点上对该 ID 运行 CLUSTER FORGET。',
+    },
+  },
+}, {
+  code: 'redis.primaries-at-once', severity: 'info', limit: null, pendingForMs: 0, isLayout: true, source: OWN,
+  words: {
+    en: {
+      title: 'Votes limit failovers across shards', says: 'Failovers need a majority of the {detail} primaries, so {value} of them may fail at once.',
+      cause: 'Only primaries with slots vote, and one that has failed does not.',
+      advice: 'Put the primaries on different hosts. With fewer than three, only CLUSTER FAILOVER TAKEOVER replaces a failed one.',
+    },
+    'zh-CN': {
+      title: '投票限制了跨分片的故障转移', says: '故障转移需要 {detail} 个主节点中的多数，因此可同时失效的主节点为 {value} 个。',
+      cause: '只有持有槽位的主节点才能投票，已失效的不能。',
+      advice: '把主节点放在不同的主机上。少于三个时，只有 CLUSTER FAILOVER TAKEOVER 能替换失效的主节点。',
+    },
+  },
+}, {
   code: 'redis.left-cluster', severity: 'warning', limit: null, pendingForMs: 10_000, source: OWN,
   words: {
     en: {
@@ -151,12 +291,12 @@ export const RULES: readonly EngineRule[] = [{
   words: {
     en: {
       title: 'Sentinels do not reach a member', says: '{name} answers Quorate, but is down by the word of {reporters}.',
-      cause: 'The network between them is cut, or the sentinels have a wrong password.',
+      cause: 'The network between them is cut, the sentinels have a wrong password, or the member answers PING with MISCONF or BUSY.',
       advice: 'Check the route from the sentinels to the member, and their auth-pass.',
     },
     'zh-CN': {
       title: '哨兵联系不上成员', says: '{name} 能响应 Quorate，但据 {reporters} 所说它已下线。',
-      cause: '它们之间的网络中断，或哨兵的密码有误。',
+      cause: '它们之间的网络中断、哨兵的密码有误，或该成员对 PING 返回 MISCONF 或 BUSY。',
       advice: '检查从哨兵到该成员的路由，以及哨兵的 auth-pass。',
     },
   },
@@ -231,17 +371,17 @@ export const RULES: readonly EngineRule[] = [{
     },
   },
 }, {
-  code: 'redis.not-saved', severity: 'critical', limit: null, pendingForMs: 5_000, source: OWN,
+  code: 'redis.not-saved', severity: 'critical', limit: null, pendingForMs: 1_000, source: OWN,
   words: {
     en: {
-      title: 'Redis cannot save', says: '{name} cannot save its data ({subject} is err), and may refuse writes.',
-      cause: 'The disk is full, the folder cannot be written, or there is no memory to fork.',
-      advice: 'Read the log of the member, and look at its disk.',
+      title: 'Redis cannot save', says: '{name} cannot save its data ({subject} is err).',
+      cause: 'The disk is full, the folder cannot be written, or there is no memory to fork. Writes get MISCONF after a failed AOF write, and by default after a failed snapshot.',
+      advice: 'Read the log of the member, and look at its disk. After the repair, BGSAVE clears the error of a snapshot.',
     },
     'zh-CN': {
-      title: 'Redis 无法保存', says: '{name} 无法保存数据（{subject} 为 err），可能会拒绝写入。',
-      cause: '磁盘已满、目录不可写，或没有足够内存来 fork。',
-      advice: '阅读该成员的日志，并查看其磁盘。',
+      title: 'Redis 无法保存', says: '{name} 无法保存数据（{subject} 为 err）。',
+      cause: '磁盘已满、目录不可写，或没有足够内存来 fork。AOF 写入失败后，写入会收到 MISCONF；默认情况下快照失败后也是如此。',
+      advice: '阅读该成员的日志，并查看其磁盘。修复后，BGSAVE 可清除快照的错误。',
     },
   },
 }, {
@@ -263,12 +403,12 @@ export const RULES: readonly EngineRule[] = [{
   words: {
     en: {
       title: 'The monitoring user lacks a right', says: 'Quorate may not read everything at {reporters}. Grant it: {detail}',
-      cause: 'Without these rights Quorate may miss sentinels and their epoch, or takes min-replicas-to-write for 1.',
+      cause: 'Without these rights Quorate may miss sentinels and their epoch, min-replicas-to-write, or whether a failed snapshot stops writes.',
       advice: 'Run the command on each of these members.',
     },
     'zh-CN': {
       title: '监控用户缺少权限', says: 'Quorate 无权读取 {reporters} 上的全部信息。授权命令：{detail}',
-      cause: '缺少这些权限时，Quorate 可能发现不了哨兵及其纪元，或把 min-replicas-to-write 当作 1。',
+      cause: '缺少这些权限时，Quorate 可能无法得知哨兵及其纪元、min-replicas-to-write，或快照失败是否会阻止写入。',
       advice: '在这些成员上分别运行该命令。',
     },
   },

@@ -1,18 +1,11 @@
 import { describe, expect, test } from 'vitest'
 import { present } from '../../../../core/base'
 import { NOT_REPORTED } from '../said'
-import type { Fields } from './fields'
-import { at, attached, changed, HELLO, NO_QUORUM, PRIMARY, REPLICA, REPLICAS, SENTINEL, SENTINELS, WATCHED, type Play } from './recorded.fixture'
-import { answerOfSentinel, answerOfServer, chosenPrimary, helloOf, type Hello, type Watched } from './sentinel'
-
-const OTHER_REPLICA = changed(REPLICA, { run_id: '98a3e9e2d74693dc53fe98706a03e70c71fe1ba4' })
-const HEARD = [present(helloOf(HELLO), 'it was recorded')]
-const server = (info: Fields, hellos: readonly Hello[] = [], more = {}): Play => (asked) => answerOfServer(asked(info, more), { master: undefined, hasSentinels: hellos.length > 0, hellos, news: hellos })
-const sentinel = (index: number, more: Partial<Watched> = {}): Play => (asked) => answerOfSentinel(asked(SENTINEL), {
-  master: undefined, run: SENTINELS[index]?.get('runid') ?? '', primary: WATCHED, replicas: REPLICAS, sentinels: SENTINELS.toSpliced(index, 1), noQuorum: null, ...more,
-})
-const replication = (hellos: readonly Hello[] = []) => new Map([PRIMARY, REPLICA, OTHER_REPLICA].map((info, index) => [at(27_001 + index), server(info, hellos)]))
-const withSentinels = (more: Partial<Watched> = {}) => new Map([...replication(HEARD), ...SENTINELS.map((_, index) => [at(27_011 + index), sentinel(index, more)] as const)])
+import {
+  at, attached, changed, HEARD, HELLO, NO_QUORUM, OTHER_REPLICA, PRIMARY, REPLICA, REPLICAS, replication, SENTINEL, sentinel, server, WATCHED, withSentinels,
+  type Play,
+} from './recorded.fixture'
+import { chosenPrimary, helloOf } from './sentinel'
 
 describe('plain replication', () => {
   test('one replica leads to all members, and nothing promotes it', async () => {
@@ -24,7 +17,7 @@ describe('plain replication', () => {
   test.each([
     ['a restart that loads the data', { db0: 'keys=90,expires=0,avg_ttl=0' }, []],
     ['a failover, after which keys are deleted', { master_replid2: PRIMARY.get('master_replid') ?? '' }, []],
-    ['servers that still load their data', { loading: '1' }, ['redis.loading', 'redis.loading', 'redis.loading']],
+    ['servers that still load their data', { loading: '1' }, ['redis.primary-loading', 'redis.loading', 'redis.loading']],
     ['wiped servers', { db0: 'keys=900,expires=899,avg_ttl=9' }, ['redis.went-back']],
   ])('a new replication id: %s', async (_story, changes: Record<string, string>, codes) => {
     const plays = new Map<string, Play>()
@@ -77,7 +70,7 @@ describe('plain replication', () => {
 
   test.each([
     [{ maxmemory: '1600000' }, ['redis.maxmemory']], [{ maxmemory: '1600000', maxmemory_policy: 'allkeys-lru' }, []], [{ total_system_memory: '1600000' }, ['redis.system-memory']],
-    [{ rdb_last_bgsave_status: 'err' }, ['redis.not-saved']], [{ maxclients: '7' }, ['redis.clients']], [{ repl_backlog_size: '16384' }, ['redis.beyond-backlog']],
+    [{ rdb_last_bgsave_status: 'err' }, ['redis.not-saved']], [{ connected_clients: '9500' }, ['redis.clients']], [{ repl_backlog_size: '16384' }, ['redis.beyond-backlog']],
     [{ slave1: 'ip=127.0.0.1,port=27003,state=online,offset=803,lag=11' }, ['redis.replica-silent']],
   ])('%j raises %j', async (changes, codes) => {
     expect((await attached(at(27_001), replication().set(at(27_001), server(changed(PRIMARY, changes))))()).codes).toEqual(codes)
@@ -109,7 +102,10 @@ describe('Sentinel', () => {
     const look = attached(at(27_011), plays)
     await look()
     plays.set(at(27_011), sentinel(0, { sentinels: [], replicas: [], noQuorum: NO_QUORUM }))
-    expect(await look()).toMatchObject({ derivation: { state: 'quorate' }, issues: [`SENTINEL CKQUORUM fails at 127.0.0.1:27011: ${NO_QUORUM}.`] })
+    expect(await look()).toMatchObject({
+      derivation: { state: 'at-risk', margin: { canLose: 1 } },
+      issues: ['2 of 3 watchers agree; losing one more stops failovers.', `SENTINEL CKQUORUM fails at 127.0.0.1:27011: ${NO_QUORUM}.`],
+    })
   })
 
   test('after FAILOVER behind their backs, the sentinels send clients to a replica', async () => {
