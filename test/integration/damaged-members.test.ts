@@ -123,12 +123,9 @@ test.each(['raft', 'paxos'] as const)('writes that a majority of %s forgot are t
   await act(n3, 'kill')
   await written(await clientOn(client, id), 60)
   const writtenAtMs = Date.now()
-  // What the console never heard of it cannot miss. It derives in batches, so an answer counts only once the next rounds have come.
-  const heardAtMs = new Set<number>()
-  await until('the console to have heard the leader in three rounds after the last write', 30_000, async () => {
-    for (const { nodeId, atMs, reachability } of (await momentOf(client, id)).observations) if (nodeId === leader && reachability === 'ok' && atMs > writtenAtMs) heardAtMs.add(atMs)
-    return heardAtMs.size >= 3
-  })
+  // What the console never heard of it cannot miss.
+  await until('the console to have heard the leader after the last write', 30_000, async () =>
+    (await momentOf(client, id)).observations.some(({ nodeId, atMs, reachability }) => nodeId === leader && reachability === 'ok' && atMs > writtenAtMs))
   // n2 comes back with the folder that it had before, and elects a leader with n3, which was away.
   for (const nodeId of [leader, n2]) await act(nodeId, 'kill')
   rmSync(await directoryOf(n2), { recursive: true })

@@ -185,3 +185,19 @@ describe('live', () => {
     expect(settled.at(-1)?.events).toEqual([])
   })
 })
+
+it('an answer counts as proof of what was committed, though it is replaced within its batch', () => {
+  const at = (value: bigint) => ({ unit: 'entries', lineage: 'g', value }) as const
+  const holding = (nodeId: string, term: bigint, entries: bigint): NodeObservation => {
+    const said = says(nodeId, nodeId, term)
+    const log = { firstAvailable: none, last: at(entries), persisted: at(entries), committed: at(entries), applied: at(entries), keptAfter: term }
+    return { ...said, groups: said.groups.map((group) => ({ ...group, log })) }
+  }
+  const last = holding('n1', 1n, 60n)
+  live.observed(last)
+  live.observed(silentObservation(last, 'ended', 'The process was killed.'))
+  vi.advanceTimersByTime(100)
+  live.observed(holding('n2', 2n, 5n))
+  vi.advanceTimersByTime(100)
+  expect(settled.at(-1)?.derivation.issues).toContainEqual(expect.objectContaining({ code: 'data-lost', nodeId: 'n1' }))
+})

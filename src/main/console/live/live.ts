@@ -174,9 +174,12 @@ export function createLive(options: LiveOptions) {
   return {
     observed: (observation: NodeObservation): void => {
       // That a member was not heard in time says nothing where it is the console that did not listen.
-      if (closed || (observation.reachability === 'timeout' && options.delayMs() >= AGENT_LIMITS.observeTimeoutMs)) return
+      const isSilence = observation.reachability === 'timeout' || observation.reachability === 'tunnel-down'
+      if (closed || (isSilence && options.delayMs() >= AGENT_LIMITS.observeTimeoutMs)) return
       const entry = entryOf(observation.clusterId)
       followClock(entry, options.nowMs())
+      // Every answer counts: it may be the only proof of what was committed. So it is derived from before it is replaced.
+      if (entry.pending.some(({ nodeId, reachability }) => nodeId === observation.nodeId && reachability === 'ok')) tell(entry)
       soon(entry, isUrgentNews(entry.moment, observation))
       hear(entry, observation)
     },
