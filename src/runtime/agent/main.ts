@@ -36,14 +36,18 @@ const channel = openConsoleChannel({
 })
 const patience = setTimeout(() => { if (role.kind === 'none') end(EXIT.abandoned) }, AGENT_PROCESS_LIMITS.firstMessageTimeoutMs)
 
-process.on('uncaughtException', (error) => {
+function crashed(thrown: unknown): void {
+  const error = thrown instanceof Error ? thrown : new Error(String(thrown))
   const invariant = error instanceof AssertionError
   failed({
     code: 'invariant-broken',
     message: `The node stopped because ${invariant ? 'an invariant does not hold' : 'of an error that nothing expected'}: ${error.message}`,
     hint: 'Start the node again. If it happens again, keep the data folder and report the message.',
   }, error.stack)
-})
+}
+process.on('uncaughtException', crashed)
+// In a utility process of Electron it would only be a warning.
+process.on('unhandledRejection', crashed)
 process.on('SIGTERM', () => { end(EXIT.stopped) })
 // A terminal sends it to the whole group; the console decides when its nodes end.
 process.on('SIGINT', () => { /* the channel closes if the console goes */ })
@@ -119,7 +123,7 @@ function startAsNode(start: NodeStart): void {
     if (addresses !== null) node.setAddresses(addresses)
     channel.send({ kind: 'ready', port: node.port, recoveredEntries: node.recoveredEntries })
     if (stopAsked) finish(EXIT.stopped)
-  }, (error: unknown) => { throw error })
+  }, crashed)
 }
 
 function startAsLoad(start: LoadStart | ProbeStart): void {
