@@ -42,10 +42,14 @@ export async function hostSettings(name: string, options: Options, { asked: { ho
   return { ...settings, needsSystemSsh: await needsSystemSsh(options, settings, here) }
 }
 
+/** Where OpenSSH for Windows has its agent. No variable names it. */
+const WINDOWS_AGENT = String.raw`\\.\pipe\openssh-ssh-agent`
+
 /** IdentityAgent is a path, `none`, or the name of a variable with the path: SSH_AUTH_SOCK or, with a dollar in front, any other. */
 function agentOf(options: Options, { environment }: Here): string | null {
   const named = options.get('identityagent')?.[0] ?? 'SSH_AUTH_SOCK'
   if (named === 'none') return null
   const [, variable] = /^(?:\$(\w+)|(SSH_AUTH_SOCK))$/.exec(named)?.filter((part) => part !== undefined) ?? []
-  return (variable === undefined ? named : environment[variable]) || null
+  const usual = variable === 'SSH_AUTH_SOCK' && process.platform === 'win32' ? WINDOWS_AGENT : null
+  return (variable === undefined ? named : environment[variable]) || usual
 }

@@ -2,7 +2,7 @@ import { execFile, execFileSync, spawnSync } from 'node:child_process'
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import type { HostCommand } from '../../../contract/hosts'
 import { commandsIn, here, listHosts, resolveHost, type Here } from '.'
 
@@ -168,4 +168,18 @@ test.skipIf(!hasSsh)('a configuration that ssh refuses is refused with its words
   const refused = await resolveHost('db1', { configFile, here: me, mayRun: never })
   expect(refused).toMatchObject({ ok: false, error: { code: 'ssh-failed' } })
   expect(JSON.stringify(refused)).toMatch(/line 1: Bad configuration option: hostnme/)
+})
+
+test('on Windows the agent is at its named pipe, unless another or none is named (the platform is faked)', async () => {
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32')
+  onTestFinished(() => platform.mockRestore())
+  const agentWith = async (config: string, environment: Here['environment'] = {}) => {
+    const found = await resolveHost('db1', { configFile: write('agent', config), here: { ...me, environment }, program: null, mayRun: never })
+    return found.ok ? found.value.identityAgent : found.error
+  }
+  expect(await agentWith('')).toBe(String.raw`\\.\pipe\openssh-ssh-agent`)
+  expect(await agentWith('', { SSH_AUTH_SOCK: 'other' })).toBe('other')
+  expect(await agentWith('IdentityAgent none\n')).toBeNull()
+  platform.mockReturnValue('linux')
+  expect(await agentWith('')).toBeNull()
 })
