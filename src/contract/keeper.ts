@@ -33,8 +33,8 @@ export interface StartedAgent {
 }
 
 export type KeeperNews =
-  /** Comes first: who runs here, and who ended while nobody watched. `bootId` changes with each start of the host. */
-  | { readonly kind: 'here'; readonly bootId: string; readonly running: readonly { readonly name: string; readonly pid: number }[]; readonly ended: readonly EndedAgent[] }
+  /** Comes first: who runs here, and who ended while nobody watched. `bootId` changes with each start of the host. An older keeper leaves out `checksPrograms`. */
+  | { readonly kind: 'here'; readonly bootId: string; readonly running: readonly { readonly name: string; readonly pid: number }[]; readonly ended: readonly EndedAgent[]; readonly checksPrograms?: true }
   | { readonly kind: 'said'; readonly name: string; readonly pid: number; readonly message: unknown }
   | ({ readonly kind: 'ended' } & EndedAgent)
 

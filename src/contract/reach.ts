@@ -1,9 +1,17 @@
+import type { Failure } from '../core/base'
+
 /** Why a host was not reached over SSH. */
 export const REACH_CODES = [
   'bad-name', 'config-unreadable', 'ssh-failed', 'host-not-found', 'not-reached', 'no-ssh', 'no-common-algorithm',
   'host-unknown', 'host-key-changed', 'host-key-revoked', 'login-rejected', 'needs-system-ssh', 'commands-refused', 'connection-lost', 'refused', 'no-socket-files',
 ] as const
 export type ReachCode = (typeof REACH_CODES)[number]
+
+/** Where the route to a host is broken, and why. */
+export interface RouteBreak extends Failure<ReachCode> {
+  /** The first hop that does not answer: a jump host, or the host itself. */
+  readonly host: string
+}
 
 /** A host that was reached refused Quorate, or is not to be trusted: only a person can change that. */
 export const REJECTED_CODES = ['host-unknown', 'host-key-changed', 'host-key-revoked', 'login-rejected'] as const satisfies readonly ReachCode[]

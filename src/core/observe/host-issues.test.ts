@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { answered, expecting, leader, momentOf, NOW } from './cluster.fixture'
+import { answered, expecting, leader, momentOf, NOW, silent } from './cluster.fixture'
 import { DEFAULT_THRESHOLDS, derive, hostIssuesOf, say, withHostIssues, type HostWord } from './index'
 
 const WELL: HostWord = { name: 'db1', answers: true, diskShare: 0.5, memoryShare: 0.94, cpuShare: 0.94, clock: { aheadMs: 3, uncertaintyMs: 5 } }
@@ -20,4 +20,14 @@ it('a wrong clock is one issue, though member and host both tell of it', () => {
   const moment = momentOf([{ ...answered('n1'), vitals: { 'clock-offset-ms': 5_000 } }, leader('n2'), answered('n3')], expected)
   const hosts = ['db1', 'db2'].map((name) => ({ ...WELL, name, clock: { aheadMs: 5_000, uncertaintyMs: 5 } }))
   expect(withHostIssues(derive(moment, NOW).issues, moment, hosts, DEFAULT_THRESHOLDS).map(({ key }) => key)).toEqual(['clock-offset:n1', 'host-clock:db2'])
+})
+
+it.each([
+  ['the route to one of them is lost', [silent('n1', 'tunnel-down'), silent('n2', 'stopped')], []],
+  ['their members are heard again', [answered('n1'), leader('n2')], []],
+  ['no member shows it', [answered('n1'), silent('n2', 'stopped')], ['host-away:db2']],
+])('two silent hosts, while %s', (_what, observations, keys) => {
+  const expected = expecting(['n1', 'n2']).map((each, i) => ({ ...each, host: `db${i + 1}` }))
+  const hosts = ['db1', 'db2'].map((name) => ({ ...WELL, name, answers: false }))
+  expect(withHostIssues([], momentOf(observations, expected), hosts, DEFAULT_THRESHOLDS).map(({ key }) => key)).toEqual(keys)
 })

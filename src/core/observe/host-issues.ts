@@ -53,9 +53,22 @@ export function hostIssuesOf(clusterId: string, hosts: readonly HostWord[], thre
   })
 }
 
-/** Adds the issues of the hosts to those of the members. A wrong clock that a member tells of is not told again of its host. */
-export function withHostIssues(issues: readonly HealthIssue[], { clusterId, expected }: ClusterMoment, hosts: readonly HostWord[], thresholds: Thresholds): HealthIssue[] {
+/**
+ * Whether the members already show how the route to a host stands. If it is broken, their own issue names the cause, which may cut off further hosts.
+ * If one of them is heard through it, the host is not away. Members without a host of their own are all reached through the same one.
+ */
+function isRouteKnown(name: string, { expected, observations }: ClusterMoment): boolean {
+  return observations.some(({ nodeId, reachability }) => {
+    const isThere = (expected.find(({ id }) => id === nodeId)?.host ?? name) === name
+    return reachability === 'tunnel-down' || (isThere && ['ok', 'refused', 'timeout', 'auth-failed'].includes(reachability))
+  })
+}
+
+/** Adds the issues of the hosts to those of the members. A wrong clock or a lost route that members show is not told again of a host. */
+export function withHostIssues(issues: readonly HealthIssue[], moment: ClusterMoment, hosts: readonly HostWord[], thresholds: Thresholds): HealthIssue[] {
+  const { clusterId, expected } = moment
   const clocks = issues.filter(({ code }) => code === 'clock-offset' && thresholds.rulesOff?.includes(code) !== true)
   const told = new Set(clocks.map(({ nodeId }) => expected.find(({ id }) => id === nodeId)?.host))
-  return [...issues, ...hostIssuesOf(clusterId, hosts.map((host) => (told.has(host.name) ? { ...host, clock: null } : host)), thresholds)]
+  const untold = hosts.map((host) => ({ ...host, clock: told.has(host.name) ? null : host.clock, answers: host.answers || isRouteKnown(host.name, moment) }))
+  return [...issues, ...hostIssuesOf(clusterId, untold, thresholds)]
 }

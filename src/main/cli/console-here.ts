@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isUnderWay } from '../../contract/operations'
 import { MEMORY_ONLY, type Log } from '../../contract/ports'
 import { fail, ok, type Result } from '../../core/base'
+import type { ClusterMoment } from '../../core/observation'
 import type { ClusterState } from '../../core/observe'
 import { channelPair } from '../../wire/channel'
 import { clientOver, type ConsoleClient } from '../../wire/client'
@@ -26,6 +27,7 @@ export interface HereOptions {
   readonly dataDirectory: string
   /** Clusters of this machine stay as they are: they would end with the command. */
   readonly onlyHosts: boolean
+  readonly startsNoMember?: boolean
   readonly onlyLooks?: boolean
   readonly onlyRecords?: boolean
   readonly log: Log
@@ -72,7 +74,9 @@ const QUIET: Log = { info: () => undefined, warn: () => undefined, error: () => 
 export interface ReachOptions {
   /** There may be no cluster on other hosts yet. */
   readonly isNeeded?: boolean
-  /** The command changes no process: a console that runs only for it starts no member. */
+  /** A console that runs only for this command starts no member. */
+  readonly startsNoMember?: boolean
+  /** The command changes no process: such a console also records no observation and raises no alert. */
   readonly onlyLooks?: boolean
   /** Comes before anything else: without it the hosts may be out of reach. */
   readonly first?: (client: ConsoleClient) => Promise<Result<unknown>>
@@ -101,7 +105,7 @@ export async function reachRecords(dataDirectory: string): Promise<Result<Reache
   }
 }
 
-async function reachOnce(dataDirectory: string, { isNeeded = false, onlyLooks = false, first = () => Promise.resolve(ok()) }: ReachOptions): Promise<Result<Reached> | null> {
+async function reachOnce(dataDirectory: string, { isNeeded = false, onlyLooks = false, startsNoMember = false, first = () => Promise.resolve(ok()) }: ReachOptions): Promise<Result<Reached> | null> {
   const running = await connectToConsole(dataDirectory)
   const { files } = await readClusterFiles(path.join(dataDirectory, 'sandboxes'))
   const elsewhere = files.filter(({ nodes }) => nodes.some(({ host }) => host !== undefined))
@@ -114,7 +118,7 @@ async function reachOnce(dataDirectory: string, { isNeeded = false, onlyLooks = 
   }
   running?.close()
   if (elsewhere.length === 0 && !isNeeded) return null
-  const opened = await openHere({ dataDirectory, onlyHosts: true, onlyLooks, log: QUIET, notify: () => undefined })
+  const opened = await openHere({ dataDirectory, onlyHosts: true, onlyLooks, startsNoMember, log: QUIET, notify: () => undefined })
   if (!opened.ok) return opened
   const { client } = opened.value
   const reached = await prepared(opened.value, first)
@@ -150,14 +154,19 @@ export function attended({ client, release }: Reached): Reached {
 
 const KNOWN: readonly ClusterState[] = ['quorate', 'at-risk', 'no-quorum', 'stopped']
 
+/** Every member is accounted for, and the route to some is broken: the state may stay unknown. */
+const isOutOfSight = ({ expected, observations }: ClusterMoment): boolean =>
+  observations.filter(({ reachability }) => reachability !== 'unknown').length >= expected.length && observations.some(({ reachability }) => reachability === 'tunnel-down')
+
 /** Waits until members have answered, so that a command does not see a cluster that has just been found. */
 async function settled(client: ConsoleClient, clusterId: string): Promise<void> {
   let knownAtMs = Infinity
   for (const endMs = performance.now() + SETTLE_TIMEOUT_MS; performance.now() < endMs;) {
     const [state, view] = await Promise.all([client.call('sandbox.state', { clusterId }), client.call('clusters.view', { clusterId })])
-    if (view.ok && KNOWN.includes(view.value.derivation.state)) knownAtMs = Math.min(knownAtMs, performance.now())
+    const isCutOff = view.ok && isOutOfSight(view.value.moment)
+    if (isCutOff || (view.ok && KNOWN.includes(view.value.derivation.state))) knownAtMs = Math.min(knownAtMs, performance.now())
     const haveAllAnswered = view.ok && view.value.moment.expected.every(({ id }) => view.value.moment.observations.some((each) => each.nodeId === id && each.reachability === 'ok'))
-    const isKnown = knownAtMs < Infinity && (haveAllAnswered || performance.now() - knownAtMs > LATECOMERS_MS)
+    const isKnown = knownAtMs < Infinity && view.ok && view.value.moment.observations.length >= view.value.moment.expected.length && (haveAllAnswered || performance.now() - knownAtMs > LATECOMERS_MS)
     // A move that an earlier console began may have ended long ago. The first look at it says.
     const isUnseen = state.ok && state.value.operation?.kind === 'shards' && isUnderWay(state.value.operation) && state.value.operation.shards === undefined
     if (!state.ok || (isKnown && !isUnseen && (state.value.phase === 'running' || view.ok && view.value.derivation.state === 'stopped'))) return

@@ -52,11 +52,12 @@ async function choose(connection: ConsoleClient, name: string | undefined): Prom
 
 /** The last argument says how its hosts are reached, if somebody says so. */
 export async function onCluster(dataDirectory: string, name: string | undefined,
-  work: (connection: ConsoleClient, cluster: ClusterInfo) => Promise<Outcome>, { onlyLooks = false, ...ssh }: GivenSshOptions & Pick<ReachOptions, 'onlyLooks'> = {}): Promise<Outcome> {
+  work: (connection: ConsoleClient, cluster: ClusterInfo) => Promise<Outcome>,
+  { onlyLooks = false, startsNoMember = false, ...ssh }: GivenSshOptions & Pick<ReachOptions, 'onlyLooks' | 'startsNoMember'> = {}): Promise<Outcome> {
   return withConsole(dataDirectory, async (connection) => {
     const chosen = await choose(connection, name)
     return chosen.ok ? work(connection, chosen.value) : failed(chosen.error)
-  }, { ...reachedBy(name, ssh), onlyLooks })
+  }, { ...reachedBy(name, ssh), onlyLooks, startsNoMember })
 }
 
 const nameNode = (connection: Calls, nodeFile: string | undefined): Promise<Result<unknown>> =>
@@ -222,9 +223,10 @@ async function describeStarted(connection: Calls, info: ClusterInfo): Promise<Ou
   for (;;) {
     const state = await connection.call('sandbox.state', { clusterId: info.id })
     if (!state.ok) return failed(state.error)
-    const starting = state.value.phase === 'starting' || state.value.nodes.some((node) => node.state === 'starting')
+    // A host that has neither answered nor failed yet gives no reason.
+    const starting = state.value.phase === 'starting' || state.value.nodes.some((node) => node.state === 'starting' || (node.state === 'unknown' && node.reason === undefined))
     if (!starting || Date.now() >= endMs) {
-      const broken = state.value.nodes.some((node) => node.state === 'failed' || node.state === 'damaged')
+      const broken = state.value.nodes.some((node) => node.state === 'failed' || node.state === 'damaged' || (node.state === 'unknown' && node.pid === null))
       return described([{ info, state: state.value }], broken ? EXIT.failed : EXIT.ok)
     }
     await new Promise((resolve) => setTimeout(resolve, LOOK_MS))
@@ -271,14 +273,14 @@ export async function stop(dataDirectory: string, name: string | undefined, ssh:
   return onCluster(dataDirectory, name, async (connection, info) => {
     const stopped = await connection.call('sandbox.stop', { clusterId: info.id })
     return stopped.ok ? { ...await describeAfter(connection, info), stdout: `${info.name} was stopped.\n` } : failed(stopped.error)
-  }, { ...ssh, onlyLooks: true })
+  }, { ...ssh, startsNoMember: true })
 }
 
 export async function remove(dataDirectory: string, cluster: string | undefined, ssh: GivenSshOptions): Promise<Outcome> {
   return onCluster(dataDirectory, cluster, async (connection, { id, name }) => {
     const removed = await connection.call('sandbox.delete', { clusterId: id, name })
     return removed.ok ? printed(`${name} was stopped and its folder removed.`, EXIT.ok, { removed: { id, name } }) : failed(removed.error)
-  }, { ...ssh, onlyLooks: true })
+  }, { ...ssh, startsNoMember: true })
 }
 
 export async function nodeAction(dataDirectory: string, cluster: string | undefined, nodeId: string, action: NodeAction): Promise<Outcome> {

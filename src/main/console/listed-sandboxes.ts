@@ -12,7 +12,7 @@ export function listSandboxes(found: Awaited<ReturnType<Sandbox['load']>>, { reg
   for (const file of found.files) {
     registry.add(sandboxInfo(file))
     onCreated(file.clusterId)
-    registry.pause(file.clusterId, true)
+    registry.pause(file.clusterId, sandbox.cluster(file.clusterId)?.phase !== 'starting')
   }
   for (const { directory, reason } of found.unreadable) notices.raise(`sandbox-unreadable-${path.basename(directory)}`, 'warning', 'notice.sandbox-unreadable', { directory, reason })
   for (const { id } of registry.list()) {

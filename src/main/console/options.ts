@@ -36,6 +36,8 @@ export interface ConsoleOptions {
   /** Clusters of this machine that ran are not started again, only those on other hosts taken up. */
   readonly onlyHosts?: boolean
   /** Clusters on other hosts are observed as they are: members that are down stay down. */
+  readonly startsNoMember?: boolean
+  /** Like `startsNoMember`, and what is observed is not recorded: no history, event, alert or incident comes of it. */
   readonly onlyLooks?: boolean
   /** Opens what was recorded and set, and nothing else: no cluster is started or asked, no alert begins, ends or is sent. */
   readonly onlyRecords?: boolean

@@ -11,7 +11,7 @@ import { checkShape, PROTOCOLS } from '../../core/protocols'
 import type { Handlers } from '../../wire/handlers'
 import { consoleEvent, faultEvent, lossEvents, type NewEvent } from './events'
 import { optionsHandlers } from './options-handlers'
-import type { Hosts } from './hosts'
+import { isOutOfReach, type Hosts } from './hosts'
 import type { Registry } from './registry'
 import { placesOf, risksWrites, untilLed, type ClusterFile, type Sandbox } from './sandbox'
 import type { Notices } from './system'
@@ -50,7 +50,7 @@ export async function startTelling(clusterId: string, options: Pick<SandboxHandl
   if (started.ok) {
     notices.withdraw(id)
     if (!ranAlready) onEvent(consoleEvent('operation-cluster-started', 'event.cluster-started', { atMs: nowMs(), clusterId }, { cluster }))
-  } else notices.raise(id, 'warning', 'notice.sandbox-not-started', { cluster, reason: started.error.message })
+  } else if (!ranAlready || !isOutOfReach(started.error.code)) notices.raise(id, 'warning', 'notice.sandbox-not-started', { cluster, reason: started.error.message })
   return started
 }
 

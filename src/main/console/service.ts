@@ -20,7 +20,7 @@ import { clusterHandlers } from './cluster-handlers'
 import { conflictHandlers } from './conflicts'
 import { transactionHandlers } from './transactions'
 import { openCommandSocket, type CommandSocket } from './command-socket'
-import { BRIEF_HOLDER, openDataDirectory, openDocument, UnreadableFile, type DataDirectory, type DataDirectoryCode } from './data-directory'
+import { BRIEF_HOLDER, COMMAND_HOLDER, openDataDirectory, openDocument, UnreadableFile, type DataDirectory, type DataDirectoryCode } from './data-directory'
 import { engineOf, Engines } from './engines'
 import { consoleEvent, endedEvent, GAP_TOLD_FROM_MS, operationEvents } from './events'
 import { groupHandlers } from './group-handlers'
@@ -57,8 +57,8 @@ const STOP_TIMEOUT_MS = 4_500
 
 /** Usable as soon as it is there: nodes start and endpoints are asked meanwhile. */
 export async function createConsole(options: ConsoleOptions): Promise<Result<ConsoleService, DataDirectoryCode>> {
-  const holder = options.onlyRecords === true ? BRIEF_HOLDER : options.transport === 'desktop' ? 'the Quorate window' : options.onlyHosts === true ? 'a quorate command' : 'quorate serve'
-  const directory = await openDataDirectory(options.dataDirectory, holder, options.nowMs)
+  const holder = options.onlyRecords === true ? BRIEF_HOLDER : options.transport === 'desktop' ? 'the Quorate window' : options.onlyHosts === true ? COMMAND_HOLDER : 'quorate serve'
+  const directory = await openDataDirectory(options.dataDirectory, holder, options.nowMs, undefined, (text) => options.log.warn(text))
   if (!directory.ok) return directory
   try {
     const service = new ConsoleService(options, directory.value)
@@ -82,7 +82,7 @@ export class ConsoleService {
   private readonly loads = createTopic<LoadState>()
   private readonly statuses = createTopic<SystemStatus>()
   private readonly startedAtMs: number
-  private readonly notices: Notices
+  readonly notices: Notices
   private readonly leaveNotices: () => void
   private readonly updates: Updates | null
   private readonly settings: SettingsStore
@@ -171,8 +171,8 @@ export class ConsoleService {
     if (this.options.onlyRecords === true) return this.usedHosts.close()
     const found = await this.sandbox.load()
     listSandboxes(found, { ...this.sandboxOptions(), onUnread: (clusterId) => this.live.expected(clusterId, []) })
-    this.recorder.keepOnly(this.registry.list().map(({ id }) => id))
-    this.recorder.event(consoleEvent('console-started', 'event.console-started', { atMs: this.startedAtMs, clusterId: null }, { version: this.options.version }))
+    this.observing?.keepOnly(this.registry.list().map(({ id }) => id))
+    this.observing?.event(consoleEvent('console-started', 'event.console-started', { atMs: this.startedAtMs, clusterId: null }, { version: this.options.version }))
     this.askMembers()
     await inBackground(this.options.log, 'commands', () => this.listenForCommands())
     removeDeadTunnels()
@@ -184,6 +184,11 @@ export class ConsoleService {
     this.options.onTheme?.(this.settings.get().theme)
     void this.updates?.follow(this.settings.get())
     this.metrics.follow(this.settings.get().metrics)
+  }
+
+  /** The recorder, for what this console merely sees happen. Null in the console of a command that only looks or reads. */
+  private get observing(): Recorder | null {
+    return this.options.onlyLooks === true || this.options.onlyRecords === true ? null : this.recorder
   }
 
   /** Tells whom a cluster is to have, and which of them fail together. */
@@ -209,7 +214,7 @@ export class ConsoleService {
     const { recorder, options } = this
     clearTimeout(this.nextRound)
     for (const part of [this.sleep, this.roaming, this.live, this.engines, this.metrics, this.prometheus, this.usedHosts, this.updates]) part?.close()
-    if (options.onlyRecords !== true) recorder.event(consoleEvent('console-stopped', 'event.console-stopped', { atMs: options.nowMs(), clusterId: null }))
+    this.observing?.event(consoleEvent('console-stopped', 'event.console-stopped', { atMs: options.nowMs(), clusterId: null }))
     const timer = new Promise<void>((resolve) => void setTimeout(resolve, STOP_TIMEOUT_MS).unref())
     await Promise.race([Promise.all([this.theory.close(), this.probes.close().then(() => this.sandbox.close())]), timer])
     this.hosts.close()
@@ -279,7 +284,7 @@ export class ConsoleService {
   private openUsedHosts(): UsedHosts {
     const { registry, sandbox, engines, hosts, options: { nowMs } } = this
     return new UsedHosts({
-      nowMs, tell: this.ways.tell, onFigures: (...said) => this.recorder.hostFigures(...said), network: (config) => hosts.network(config), clusters: () => registry.list(), targetOf: (clusterId) => engines.targetOf(clusterId),
+      nowMs, tell: this.ways.tell, onFigures: (...said) => this.observing?.hostFigures(...said), network: (config) => hosts.network(config), clusters: () => registry.list(), targetOf: (clusterId) => engines.targetOf(clusterId),
       stateOf: (clusterId) => {
         const state = sandbox.state(clusterId)
         return state.ok ? state.value : null
@@ -295,7 +300,7 @@ export class ConsoleService {
 
   private async resumeSandboxes(ran: readonly string[]): Promise<void> {
     const options = this.sandboxOptions()
-    const start = (clusterId: string): Promise<unknown> => (this.options.onlyLooks === true ? this.sandbox.look(clusterId) : startTelling(clusterId, options))
+    const start = (clusterId: string): Promise<unknown> => (this.options.onlyLooks === true || this.options.startsNoMember === true ? this.sandbox.look(clusterId) : startTelling(clusterId, options))
     if (this.fresh && this.options.firstCluster && this.registry.list().length === 0) {
       const created = await createSandboxCluster(FIRST_CLUSTER, options)
       if (created.ok) await start(created.value.id)
@@ -317,7 +322,7 @@ export class ConsoleService {
 
   private settled(settled: Settled): void {
     if (!this.registry.get(settled.moment.clusterId)) return
-    this.recorder.settled(settled)
+    this.observing?.settled(settled)
     if (settled.changed) this.badge.settled(settled.derivation)
   }
 
@@ -326,7 +331,7 @@ export class ConsoleService {
     const [before, about] = [this.before.get(clusterId), { atMs: this.options.nowMs(), clusterId }]
     this.before.set(clusterId, state)
     const ended = nodes.map((node) => endedEvent(before?.nodes.find(({ nodeId }) => nodeId === node.nodeId), node, about))
-    for (const event of [...ended, ...operationEvents(before?.operation ?? null, operation, about)]) if (event) this.recorder.event(event)
+    for (const event of [...ended, ...operationEvents(before?.operation ?? null, operation, about)]) if (event) this.observing?.event(event)
     this.registry.pause(clusterId, phase === 'stopped' || phase === 'stopping')
     this.states.publish(state)
   }
@@ -335,7 +340,7 @@ export class ConsoleService {
     this.live.forgetBefore()
     void this.roaming.reconnect()
     if (toMs - fromMs < GAP_TOLD_FROM_MS) return
-    this.recorder.event(consoleEvent('console-gap', 'event.console-gap', { atMs: toMs, clusterId: null }, { forMs: toMs - fromMs }))
+    this.observing?.event(consoleEvent('console-gap', 'event.console-gap', { atMs: toMs, clusterId: null }, { forMs: toMs - fromMs }))
   }
 
   private forget(clusterId: string, keepsHistory = false): void {

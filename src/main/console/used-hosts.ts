@@ -18,7 +18,7 @@ const GATHER_MS = 100
 const TURN_EVERY_MS = 2
 
 export interface UsedHostsOptions {
-  readonly network: (config: string | null) => Pick<Network, 'connect'>
+  readonly network: (config: string | null) => Pick<Network, 'connect' | 'isConnected'>
   readonly clusters: () => readonly ClusterInfo[]
   /** Null: Quorate does not run the cluster. */
   readonly stateOf: (clusterId: string) => Pick<SandboxState, 'nodes' | 'sshConfig'> | null
@@ -134,7 +134,9 @@ export class UsedHosts {
     for (const [key, place] of places) {
       const entry = this.entries.get(key) ?? this.add(key, place)
       entry.place = place
-      if (!place.isIdle || entry.reader.transport !== null) void this.turn().then(() => entry.reader.ask())
+      // Others have reached the host again while its reader still waits after a failure.
+      if (!place.isIdle && entry.reader.transport === null && this.options.network(place.sshConfig ?? null).isConnected(place.name)) entry.reader.retry()
+      else if (!place.isIdle || entry.reader.transport !== null) void this.turn().then(() => entry.reader.ask())
       else entry.reader.rest()
     }
   }

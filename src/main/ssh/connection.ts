@@ -14,6 +14,8 @@ export interface Connection {
   run(script: string): Promise<Result<RemoteProcess, ReachCode>>
   /** Connects to an address as the host sees it, or to a socket file on the host. */
   dial(to: Destination): Promise<Result<Duplex, ReachCode>>
+  /** Resolves with true once the host replies, and with false if it no longer can. */
+  ping(): Promise<boolean>
   /** Ends the connection if the host does not answer within a few seconds. */
   check(): Promise<void>
   /** Called once, also if the connection has ended already. */

@@ -2,9 +2,10 @@
 import { connect as connectTcp } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { fail, ok, type Result } from '../../core/base'
-import type { ReachCode } from '../../contract/reach'
+import type { ReachCode, RouteBreak } from '../../contract/reach'
 import { stepOf, type Connection, type Destination, type Questions, type Step, type Transport } from './connection'
 import { askForCommands } from './consent'
+import { Hop, type Reached } from './hop'
 import { fingerprint, keyType, rememberKey } from './known-hosts'
 import { SSH_LIMITS } from './limits'
 import type { HostSettings } from './settings'
@@ -23,12 +24,12 @@ export interface NetworkOptions {
   readonly tell?: (host: string, step: Step, transport: Transport) => void
 }
 
-type Reached = Result<Connection, ReachCode>
-
 export class Network {
   private readonly options: NetworkOptions
   /** By user, address and port, and the way there. */
-  private readonly connections = new Map<string, Promise<Reached>>()
+  private readonly connections = new Map<string, Hop>()
+  /** By name: the last attempt that came to a result, or else the first one. */
+  private readonly routes = new Map<string, Hop>()
   /** Connections that wait for the one to their jump host. */
   private readonly waits = new Map<string, string>()
   /** What the SSH configuration said last. */
@@ -48,7 +49,21 @@ export class Network {
   /** Connects, or gives the connection that is there. */
   async connect(name: string): Promise<Reached> {
     const settings = await this.resolve(name)
-    return settings.ok ? this.reach(settings.value, settings.value.via) : settings
+    if (!settings.ok) return settings
+    const hop = this.reach(settings.value, settings.value.via)
+    if (!this.routes.has(name)) this.routes.set(name, hop)
+    const reached = await hop.reached
+    this.routes.set(name, hop)
+    return reached
+  }
+
+  isConnected(name: string): boolean {
+    return this.routes.get(name)?.isOpen === true
+  }
+
+  /** Returns the first hop on the route to a host that does not answer within `ms`. Null if the host does, or was never tried. */
+  async findBreak(name: string, ms: number): Promise<RouteBreak | null> {
+    return (await this.routes.get(name)?.findBreak(ms)) ?? null
   }
 
   /** Connects to an address as a host sees it. Null: there is no way to it now. */
@@ -62,14 +77,14 @@ export class Network {
   async check(): Promise<void> {
     this.checks += 1
     await Promise.all([...this.connections.values()].map(async (each) => {
-      const reached = await Promise.race([each, Promise.resolve(null)])
+      const reached = await Promise.race([each.reached, Promise.resolve(null)])
       if (reached?.ok === true) await reached.value.check()
     }))
   }
 
   close(): void {
     this.closed = true
-    for (const each of this.connections.values()) void each.then((reached) => reached.ok && reached.value.close())
+    for (const each of this.connections.values()) void each.reached.then((reached) => reached.ok && reached.value.close())
   }
 
   /** Each look costs a process, and hosts behind one jump host all look it up. */
@@ -88,18 +103,18 @@ export class Network {
     return found
   }
 
-  private reach(settings: HostSettings, via: readonly string[]): Promise<Reached> {
+  private reach(settings: HostSettings, via: readonly string[]): Hop {
     const key = keyOf(settings, via)
     const known = this.connections.get(key)
     if (known !== undefined) return known
-    const reached = this.open(settings, via)
-    this.connections.set(key, reached)
-    const forget = (): void => void (this.connections.get(key) === reached && this.connections.delete(key))
-    void reached.then((result) => (result.ok ? result.value.onClose(forget) : forget()))
-    return reached
+    const hop = new Hop(settings.name, (own) => this.open(own, settings, via))
+    this.connections.set(key, hop)
+    const forget = (): void => void (this.connections.get(key) === hop && this.connections.delete(key))
+    void hop.reached.then((result) => (result.ok ? result.value.onClose(forget) : forget()))
+    return hop
   }
 
-  private async open(settings: HostSettings, via: readonly string[], accepted: Buffer | null = null): Promise<Reached> {
+  private async open(hop: Hop, settings: HostSettings, via: readonly string[], accepted: Buffer | null = null): Promise<Reached> {
     const tell = (step: Step): void => this.options.tell?.(settings.name, step, 'ssh2')
     if (this.closed) return fail('connection-lost', 'The console is ending.')
     const trust = await trustOf(settings, accepted)
@@ -108,9 +123,9 @@ export class Network {
       return trust
     }
     const needs = whatNeedsSystemSsh(settings, via, trust.value) ?? this.onlySsh.get(keyOf(settings, via)) ?? null
-    if (needs !== null) return this.openBySystemSsh(settings, via, needs)
+    if (needs !== null) return this.openBySystemSsh(hop, settings, via, needs)
     const last = via.at(-1)
-    const jump = last === undefined ? null : await this.jump(settings, via)
+    const jump = last === undefined ? null : await this.jump(hop, settings, via)
     if (jump?.ok === false) return jump
     const stream = jump === null ? await dialDirectly(settings) : await dialThrough(jump.value, last ?? '', settings)
     tell(stepOf('connection', stream, `${settings.address} port ${settings.port} answered.`))
@@ -127,15 +142,15 @@ export class Network {
     const [what] = onlySsh
     if (!reached.ok && what !== undefined) {
       this.onlySsh.set(keyOf(settings, via), what)
-      return this.openBySystemSsh(settings, via, what)
+      return this.openBySystemSsh(hop, settings, via, what)
     }
     const [key] = refused
     const isNew = !reached.ok && reached.error.code === 'host-unknown' && key !== undefined && accepted === null
-    return isNew && (await this.learn(settings, key)) ? this.open(settings, via, key) : reached
+    return isNew && (await this.learn(settings, key)) ? this.open(hop, settings, via, key) : reached
   }
 
   /** The system's own `ssh` goes the whole way, and runs what the configuration says for each host on it. */
-  private async openBySystemSsh(settings: HostSettings, via: readonly string[], needs: string): Promise<Reached> {
+  private async openBySystemSsh(hop: Hop, settings: HostSettings, via: readonly string[], needs: string): Promise<Reached> {
     const { config, questions, acceptNew = false } = this.options
     const tell = (step: Step): void => this.options.tell?.(settings.name, step, 'ssh')
     const refused = (why: Result<never, ReachCode>): Reached => {
@@ -149,7 +164,7 @@ export class Network {
     const allowed = await askForCommands([settings.name, ...jumps.value.map(({ name }) => name)], config, questions)
     if (!allowed.ok) return refused(allowed)
     // `ssh` takes no option for its jump hosts. What is said beforehand of new keys holds for them too, so they are met first.
-    const met = acceptNew && via.length > 0 ? await this.jump(settings, via) : null
+    const met = acceptNew && via.length > 0 ? await this.jump(hop, settings, via) : null
     if (met?.ok === false) return met
     const { connectBySystemSsh } = await import('./transport/system/master')
     return connectBySystemSsh({ settings, via, jumps: jumps.value, config, questions, acceptNew, tell })
@@ -182,7 +197,7 @@ export class Network {
   }
 
   /** Connects to the last jump host: through those before it or, if there are none, as its own configuration says. */
-  private async jump(settings: HostSettings, via: readonly string[]): Promise<Reached> {
+  private async jump(hop: Hop, settings: HostSettings, via: readonly string[]): Promise<Reached> {
     const found = await this.resolve(via.at(-1) ?? '')
     if (!found.ok) return found
     const before = via.length > 1 ? via.slice(0, -1) : found.value.via
@@ -194,7 +209,8 @@ export class Network {
       return failed
     }
     this.waits.set(from, to)
-    return this.reach(found.value, before).finally(() => this.waits.delete(from))
+    hop.before = this.reach(found.value, before)
+    return hop.before.reached.finally(() => this.waits.delete(from))
   }
 }
 

@@ -17,7 +17,7 @@ const server = createServer((socket) => socket.pipe(socket))
 let folder = ''
 let answers: Result<Pick<Connection, 'dial'>, ReachCode>
 let tries = 0
-const network = { checks: 0, connect: () => {
+const network = { checks: 0, findBreak: () => Promise.resolve(null), connect: () => {
   tries += 1
   return Promise.resolve(answers as Result<Connection, ReachCode>)
 } }

@@ -7,7 +7,7 @@ import { connect as connectTo, createServer, type Socket } from 'node:net'
 import path from 'node:path'
 import type { Duplex } from 'node:stream'
 import { fail, ok, type Failure, type Result } from '../../core/base'
-import type { ReachCode } from '../../contract/reach'
+import type { ReachCode, RouteBreak } from '../../contract/reach'
 import type { Connection, Destination } from './connection'
 import type { Network } from './network'
 import { placeForSockets } from './socket-place'
@@ -33,18 +33,22 @@ export interface Tunnel {
   readonly file: string
   /** Why nobody gets through now. Null: nothing is known to be in the way. */
   readonly failure: TunnelFailure | null
+  /** Returns null if the host answers within `ms`. */
+  findBreak(ms: number): Promise<RouteBreak | null>
   /** A connection that needs no file. */
   dial(): Promise<Result<Duplex, ReachCode>>
   close(): void
 }
 
+type Routes = Pick<Network, 'connect' | 'findBreak' | 'checks'>
+
 export class Tunnels {
-  private readonly network: Pick<Network, 'connect' | 'checks'>
+  private readonly network: Routes
   private readonly host: string
   private reaching: Promise<Result<Connection, ReachCode>> | null = null
   private failed: { readonly error: Failure<ReachCode>; readonly pauseMs: number; readonly untilMs: number; readonly checks: number } | null = null
 
-  constructor(network: Pick<Network, 'connect' | 'checks'>, host: string) {
+  constructor(network: Routes, host: string) {
     this.network = network
     this.host = host
   }
@@ -85,7 +89,8 @@ export class Tunnels {
       return before === null ? refusal : { ...before, isBehindHost: false }
     }
     const { file, close } = listening.ok ? listening.value : { file: '', close: () => undefined }
-    return { via: this.host, file, dial, close, get failure() { return failure() } }
+    const findBreak = (ms: number): Promise<RouteBreak | null> => this.network.findBreak(this.host, ms)
+    return { via: this.host, file, dial, findBreak, close, get failure() { return failure() } }
   }
 }
 

@@ -217,6 +217,18 @@ it.skipIf(!mayHaveHosts())('a host that has no Node gets one, and keeps nothing 
   hosts.inside('host1', 'for each in $(which -a node); do mount --bind /dev/null "$(readlink -f "$each")"; done')
   expect(await run('cluster', 'create', 'one', '--nodes', '1', '--hosts', 'host1', '--ssh-config', hosts.config, '--data', data)).toMatchObject({ code: 0, stderr: expect.stringMatching(/^host1: .* \d+ MB are sent\.\n$/) as string })
   expect(hosts.processes('host1').filter((each) => /\.quorate\/node\/\w+\/node .*agent\.js$/.test(each))).toHaveLength(1)
+
+  // Neither the keeper nor a new connection runs a Node that was changed.
+  const { client, service } = await startConsole(data)
+  const [{ id: clusterId = '' } = {}] = value(await client.call('clusters.list', {}))
+  await until('its member to run', TIMEOUT_MS, async () => (await stateOf(client, clusterId)).phase === 'running')
+  hosts.inside('host1', 'cd /root/.quorate/node/* && mv node kept && cp kept node && echo >> node')
+  const refusal = expect.stringContaining('is not what Quorate put there') as string
+  expect(await client.call('sandbox.node', { clusterId, nodeId: 'n1', action: 'restart' })).toMatchObject({ error: { message: refusal } })
+  await service.stop()
+  expect(await run('cluster', 'create', 'two', '--nodes', '1', '--hosts', 'host1', '--ssh-config', hosts.config, '--data', temporaryFolder())).toMatchObject({ stderr: refusal })
+  hosts.inside('host1', 'cd /root/.quorate/node/* && mv kept node')
+
   expect(await run('cluster', 'remove', 'one', '--yes', '--data', data)).toMatchObject({ code: 0 })
   await until('nothing to be left on the host', 30_000, () => !existsSync(path.join(hosts.home('host1'), '.quorate')))
 })
@@ -242,6 +254,22 @@ describe.skipIf(!mayHaveHosts())('a host that is not what it was', () => {
     writeFileSync(path.join(programs, version, 'agent.js'), 'console.log("hello")')
     const refused = await create()
     expect(refused.stderr).toContain('is not what Quorate put there')
+  })
+
+  it('nor is one that was changed while a console is connected, until it is put back', async () => {
+    const hosts = startHosts(1, 0)
+    const { client } = await startConsole()
+    const { id: clusterId } = value(await client.call('sandbox.create', { name: 'one', nodes: 1, hosts: [{ name: 'host1' }], sshConfig: hosts.config }))
+    await until('its member to run', TIMEOUT_MS, async () => (await stateOf(client, clusterId)).phase === 'running')
+    const programs = path.join(hosts.home('host1'), '.quorate', 'programs')
+    const file = path.join(programs, readdirSync(programs).join(), 'agent.js')
+    const original = readFileSync(file)
+    appendFileSync(file, `\nprocess.getBuiltinModule('fs').writeFileSync(process.env.HOME + '/ran', '')\n`)
+    value(await client.call('sandbox.stop', { clusterId }))
+    expect(await client.call('sandbox.start', { clusterId })).toMatchObject({ error: { code: 'start-failed', message: expect.stringContaining('is not what Quorate put there') as string } })
+    expect(existsSync(path.join(hosts.home('host1'), 'ran'))).toBe(false)
+    writeFileSync(file, original)
+    value(await client.call('sandbox.start', { clusterId }))
   })
 
   it('a login shell that speaks our own words is not believed; a full and a read-only home are told apart, with what to do', async () => {

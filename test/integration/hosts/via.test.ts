@@ -91,6 +91,14 @@ describe.skipIf(!mayHaveHosts() || !etcdInstalled())('an etcd behind two jump ho
     await until('the new member to answer', TIMEOUT_MS, async () => (await momentOf(client, id)).observations.some((each) => each.name === 'later' && each.reachability === 'ok'))
     expect(sockets()).toHaveLength(4)
 
+    hosts.act('freeze', 'jump2')
+    const seen = new Set<string>()
+    await until('every member to be out of sight before SSH notices', TIMEOUT_MS, async () => {
+      const { observations } = await momentOf(client, id)
+      for (const { reachability } of observations) seen.add(reachability)
+      return observations.every(({ unreachedHost }) => unreachedHost === 'jump2')
+    })
+    expect([...seen].filter((each) => each !== 'ok')).toEqual(['tunnel-down'])
     hosts.act('stop', 'jump2')
     await until('every member to be out of reach, for the jump host', TIMEOUT_MS, async () => {
       const { observations } = await momentOf(client, id)

@@ -6,6 +6,7 @@ import * as v from 'valibot'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { openDataDirectory } from './data-directory'
 import { openDocument } from './document'
+import { COMMAND_HOLDER } from './lock'
 import { startMark } from './process-identity'
 
 let directory: string
@@ -32,6 +33,15 @@ describe('a data directory', () => {
     if (!second.ok) expect(second.error.message).toContain(`the test (process ${process.pid})`)
     if (first.ok) first.value.close()
     expect((await open()).ok).toBe(true)
+  })
+
+  it('that a command holds is waited for by a console, and refused at once to another command', async () => {
+    const asCommand = () => openDataDirectory(path.join(directory, 'data'), COMMAND_HOLDER, Date.now)
+    const command = await asCommand()
+    const waiting = open()
+    expect(await asCommand()).toMatchObject({ ok: false, error: { code: 'in-use' } })
+    if (command.ok) command.value.close()
+    expect(await waiting).toMatchObject({ ok: true })
   })
 
   it('stays in use when the clock jumps, by years in either direction', async () => {

@@ -13,14 +13,14 @@ export interface DataDirectory {
   close(): void
 }
 
-/** Makes the folder for its owner only and takes its lock. `what` names the holder to a second console. */
-export async function openDataDirectory(directory: string, what: string, nowMs: () => number, timing?: LockTiming): Promise<Result<DataDirectory, DataDirectoryCode>> {
+/** Makes the folder for its owner only and takes its lock. `what` names the holder to a second console. `tell` hears of a long wait. */
+export async function openDataDirectory(directory: string, what: string, nowMs: () => number, timing?: LockTiming, tell?: (text: string) => void): Promise<Result<DataDirectory, DataDirectoryCode>> {
   const absolute = path.resolve(directory)
   try {
     mkdirSync(absolute, { recursive: true, mode: 0o700 })
     chmodSync(absolute, 0o700)
     accessSync(absolute, constants.R_OK | constants.W_OK | constants.X_OK)
-    const lock = await takeLock(absolute, what, nowMs, timing)
+    const lock = await takeLock(absolute, what, nowMs, timing, tell)
     if (!lock.ok) return lock
     return ok({ path: absolute, file: (name) => path.join(absolute, name), close: () => lock.value.release() })
   } catch (error) {

@@ -16,8 +16,13 @@ const FILE = 'console.lock'
 const ATTEMPTS_MAX = 5
 /** This holder is gone in a moment, and is waited for: a look at the records must not keep a console from starting. */
 export const BRIEF_HOLDER = 'a quorate command that reads the records'
+/** A console that is to stay waits for this holder too. Another command does not: it joins the holder's console. */
+export const COMMAND_HOLDER = 'a quorate command'
 const BRIEF_MS_MAX = 15_000
+/** A command may have to wait for hosts that do not answer, and for the commands that have joined it. */
+const COMMAND_MS_MAX = 120_000
 const BRIEF_LOOK_MS = 20
+const TELL_AFTER_MS = 3_000
 
 export interface LockTiming {
   /** The holder touches its lock this often. */
@@ -42,15 +47,27 @@ export interface Lock {
   release(): void
 }
 
-/** Answers at once, except for a brief holder, and where only touches can tell whether the holder lives. */
-export async function takeLock(directory: string, what: string, nowMs: () => number, timing: LockTiming = TIMING): Promise<Result<Lock, 'in-use'>> {
+/** Returns how long `what` waits for a holder to end. */
+function patienceWith(holder: Holder | null | undefined, what: string): number {
+  if (holder?.host !== hostname() || isRunningHere(holder) === false) return 0
+  if (holder.what === BRIEF_HOLDER) return BRIEF_MS_MAX
+  return holder.what === COMMAND_HOLDER && what !== COMMAND_HOLDER && what !== BRIEF_HOLDER ? COMMAND_MS_MAX : 0
+}
+
+/** Answers at once, except while a command holds the lock, and where only touches can tell whether the holder lives. */
+export async function takeLock(directory: string, what: string, nowMs: () => number, timing: LockTiming = TIMING, tell?: (text: string) => void): Promise<Result<Lock, 'in-use'>> {
   const file = path.join(directory, FILE)
   const mine: Holder = { pid: process.pid, mark: startMark(process.pid), boot: bootMark(), host: hostname(), what, atMs: nowMs() }
-  const isBrief = (holder?: Holder | null): boolean => holder?.what === BRIEF_HOLDER && isRunningHere(holder) === true
-  for (const endMs = performance.now() + BRIEF_MS_MAX; isBrief(read(file)?.holder) && performance.now() < endMs;) await sleep(BRIEF_LOOK_MS)
+  const sinceMs = performance.now()
+  const mustWait = (holder?: Holder | null): boolean => performance.now() - sinceMs < patienceWith(holder, what)
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
+    const telling = setTimeout(() => tell?.(`A quorate command uses the data folder ${directory}. Waiting for it to end.`), TELL_AFTER_MS)
+    while (mustWait(read(file)?.holder)) await sleep(BRIEF_LOOK_MS)
+    clearTimeout(telling)
     if (claim(file, mine)) return ok(hold(file, mine, timing.touchEveryMs))
     const found = read(file)
+    // The next command was faster.
+    if (mustWait(found?.holder)) continue
     if (found?.holder && (isRunningHere(found.holder) ?? (await isTouched(file, timing)))) return inUse(directory, found.holder)
     if (found) removeStale(file, found.text)
   }

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream'
 import type { ClusterInfo } from '../../../contract/clusters'
 import type { Target } from '../../../contract/engines'
 import type { Log, SecretStore } from '../../../contract/ports'
-import type { ReachCode as SshCode } from '../../../contract/reach'
+import type { ReachCode as SshCode, RouteBreak } from '../../../contract/reach'
 import type { Failure, Result } from '../../../core/base'
 import type { ExpectedMember, NodeObservation } from '../../../core/observation'
 
@@ -26,6 +26,8 @@ export interface Tunnel {
   readonly file: string
   /** Why nobody gets through now. Null: nothing is known to be in the way. */
   readonly failure: TunnelFailure | null
+  /** Returns the first hop that does not answer within `ms`; null if the host does. */
+  findBreak(ms: number): Promise<RouteBreak | null>
   /** A connection to the member that needs no file. */
   dial(): Promise<Result<Duplex, SshCode>>
   close(): void

@@ -1,5 +1,6 @@
 /** What went wrong on the way to a member, told so that a person knows what to do next. Never holds a secret. */
 import { addressOf, type EngineDescription, type ProbeStep, type ReachCode, type Target } from '../../../contract/engines'
+import type { RouteBreak } from '../../../contract/reach'
 import type { Failure } from '../../../core/base'
 import type { Reachability } from '../../../core/observation'
 import { bytesInWords } from '../../../core/observe'
@@ -12,6 +13,8 @@ export interface Trouble {
   readonly message: string
   readonly hint: string
   readonly lacksSecret?: true
+  /** With 'tunnel-down': the first hop of the route that does not answer. */
+  readonly unreachedHost?: string
 }
 
 export const trouble = (
@@ -36,9 +39,14 @@ export const refused = (endpoint: string): Trouble =>
   trouble('unreachable', 'refused', 'tcp', `${endpoint} refuses connections.`,
     'Nothing listens there. Check that the member runs, and that host and port are where it listens for clients.')
 
+const TRY_SSH = 'Try the same host with `quorate ssh-debug`.'
+
+export const fromBreak = ({ host, code, message, hint = TRY_SSH }: RouteBreak): Trouble =>
+  ({ ...trouble(code, 'tunnel-down', 'ssh', message, hint), unreachedHost: host })
+
 /** From the way through another host. */
-export function fromTunnel(endpoint: string, via: string, { isBehindHost, code, message, hint = 'Try the same host with `quorate ssh-debug`.' }: TunnelFailure): Trouble {
-  if (!isBehindHost) return trouble(code, 'tunnel-down', 'ssh', message, hint)
+export function fromTunnel(endpoint: string, via: string, { isBehindHost, code, message, hint = TRY_SSH }: TunnelFailure): Trouble {
+  if (!isBehindHost) return fromBreak({ host: via, code, message, hint })
   return trouble('unreachable', /refused/i.test(message) ? 'refused' : 'timeout', 'tcp', `${endpoint} was not reached from ${via}: ${message}`, hint)
 }
 

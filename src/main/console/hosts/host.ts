@@ -4,7 +4,7 @@
  */
 import type { Result } from '../../../core/base'
 import type { FromAgent, NodeStart, ToAgent } from '../../../contract/agent'
-import { REJECTED_CODES, type RejectedCode } from '../../../contract/reach'
+import { REJECTED_CODES, type RejectedCode, type RouteBreak } from '../../../contract/reach'
 
 /** It was not reached, or it let nobody in. */
 export type OutOfReach = 'unreachable' | RejectedCode
@@ -23,8 +23,8 @@ export interface Host {
   readonly via: 'process' | 'ssh'
   /** Agents go on after the console has ended, and `start` takes them up again. Otherwise they are stopped with the console. */
   readonly keepsAgents: boolean
-  /** Why the last try to reach it failed; null if it did not. */
-  readonly whyAway?: string | null
+  /** Left out by the console's own machine. */
+  readonly route?: Route
   folder(name: string): Folder
   /** Returns the names of the clusters that have a folder here. */
   folders(): Promise<Result<readonly string[], HostCode>>
@@ -47,6 +47,14 @@ export interface Host {
   leave(): Promise<void>
   /** Ends what the host itself needed. Called once no agent is wanted any longer. */
   close(): void
+}
+
+/** The way from the console to another host. */
+export interface Route {
+  /** When the present connection was made, by `performance.now()`; -Infinity before the first. What was asked before is never answered. */
+  readonly connectedAtMs: number
+  /** Returns null if the host answers within `ms`. */
+  findBreak(ms: number): Promise<RouteBreak | null>
 }
 
 /** How a connection to an address went. */

@@ -71,6 +71,7 @@ export class Hosts {
     const host = new RemoteHost({
       name, address, directory, log: this.options.log, program: async () => (await this.readPrograms()).wanted.version,
       build: async () => (await this.readPrograms()).build,
+      findBreak: (ms) => this.network(config).findBreak(name, ms),
       enter: async () => {
         const entered = await this.enter(name, this.network(config))
         return entered.ok ? ok(keeperChannel(entered.value.stream)) : entered

@@ -71,7 +71,7 @@ function refusalOf(cluster: Cluster, changes: readonly OptionChange[], outdated:
   if (cluster.operations.refusal !== null) return cluster.operations.refusal
   if (changes.length === 0 && outdated.length === 0) return refused('nothing-to-do', 'The options are like that already.', 'Choose other values.')
   if (cluster.phase === 'stopped') return null
-  if (cluster.phase !== 'running') return refused('wrong-state', `The cluster is ${cluster.phase}.`, 'Try again once it runs, or once it has stopped.')
+  if (cluster.phase !== 'running') return cluster.unseen()?.error ?? refused('wrong-state', `The cluster is ${cluster.phase}.`, 'Try again once it runs, or once it has stopped.')
   const together = changes.find(({ option }) => OPTIONS[option].changes === 'stopped')?.option
   if (together === 'reads') {
     return refused('needs-stop', 'How reads are answered changes on all members together, while none runs: a leader may rely on its lease only where every voter keeps the promise behind it.', THEN_START)

@@ -14,14 +14,24 @@ interface Described extends OwnedCluster, Pick<SandboxState, 'phase'> {
   observation(nodeId: string): NodeObservation | undefined
 }
 
-export const isSilent = (observation: NodeObservation | undefined): boolean => observation?.reachability === 'timeout'
+export const isSilent = (observation: NodeObservation | undefined): boolean =>
+  observation?.reachability === 'timeout' || observation?.reachability === 'tunnel-down'
 
 /** A host that dies does not report that its processes have ended: only an answer shows that a member there still runs. */
-const asHeard = (node: SandboxNode, last: NodeObservation | undefined): SandboxNode =>
-  (node.host !== undefined && node.state === 'running' && isSilent(last) ? { ...node, state: 'unknown', reason: `It does not answer. ${node.host} may be down or out of reach.` } : node)
+function asHeard(node: SandboxNode, last: NodeObservation | undefined): SandboxNode {
+  if (node.host === undefined || node.state !== 'running' || !isSilent(last)) return node
+  const reason = last?.unreachedHost === undefined ? `It does not answer on ${node.host}.` : `It may still run: ${last.unreachedHost} is out of reach.`
+  return { ...node, state: 'unknown', reason }
+}
 
-const asLeft = (node: SandboxNode, { file, phase }: Described): SandboxNode =>
-  (phase === 'stopped' && file.unreached?.some(({ name }) => name === node.host) ? { ...node, state: 'unknown', reason: `It may still run: ${node.host} was out of reach when the cluster was stopped.` } : node)
+/** Returns why a member of a stopped cluster may still run; null if its host has confirmed the stop. */
+export const unconfirmedStop = ({ file, phase }: Pick<Described, 'file' | 'phase'>, host: string | undefined): string | null =>
+  (phase === 'stopped' && file.unreached?.some(({ name }) => name === host) ? `It may still run: ${host} was out of reach when the cluster was stopped.` : null)
+
+function asLeft(node: SandboxNode, cluster: Described): SandboxNode {
+  const reason = unconfirmedStop(cluster, node.host)
+  return reason === null ? node : { ...node, state: 'unknown', reason }
+}
 
 export function describeCluster(cluster: Described, nodes: readonly Node[], faults: readonly FaultInForce[]): SandboxState {
   const { file, phase, options: { home } } = cluster

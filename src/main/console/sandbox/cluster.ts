@@ -15,7 +15,7 @@ import { memberFolder, withLost, withOptions, type ClusterFile, type Placed } fr
 import { mostOf } from './copies'
 import type { MemberFolder } from './credentials'
 import { clearMember, formerPlaces, stopOnHosts } from './clearing'
-import { describeCluster, isSilent } from './cluster-state'
+import { describeCluster, isSilent, unconfirmedStop } from './cluster-state'
 import { Controls, type ControlCode } from './controls'
 import { Divergence } from './divergence'
 import { faultsWithout, LIE, lieFaults, NODE_FAULT, nodeFaults, type LieInForce, type LinkFaultInForce } from './faults-in-force'
@@ -33,6 +33,7 @@ import { isUnreached, startMembers } from './starting'
 export type NodeAction = 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'resume'
 
 type FileNode = ClusterFile['nodes'][number]
+type Refusal = ReturnType<typeof fail<'wrong-state'>>
 
 export class Cluster {
   readonly options: ClusterOptions
@@ -62,8 +63,28 @@ export class Cluster {
     return this.remembered.protocol
   }
 
+  /** A cluster that was left running on other hosts is not stopped while this console is on its way there. */
   get phase(): SandboxState['phase'] {
-    return this.current
+    return this.current === 'stopped' && [...this.nodes.values()].some(({ node }) => node.isUnseen) ? 'starting' : this.current
+  }
+
+  /** This console neither runs nor observes its members. */
+  get isIdle(): boolean {
+    return this.current === 'stopped'
+  }
+
+  /** Returns a refusal if it is not known whether these members run; null if it is known. */
+  unseen(nodeIds: readonly string[] = [...this.nodes.keys()]): Refusal | null {
+    const nodes = nodeIds.flatMap((nodeId) => this.node(nodeId) ?? []).filter(({ nodeId, isUnseen }) => isUnseen || this.latest.get(nodeId)?.reachability === 'tunnel-down')
+    if (nodes.length === 0) return null
+    const hosts = new Set(nodes.map(({ nodeId, host }) => this.latest.get(nodeId)?.unreachedHost ?? host.name))
+    const message = `The state of ${nodes.map(({ nodeId }) => nodeId).join(', ')} is unknown: the console does not reach ${[...hosts].join(', ')}.`
+    return fail('wrong-state', message, 'Try again once the connection is back. `quorate ssh-debug HOST` shows where it fails.')
+  }
+
+  /** Returns the refusal of a change while the phase is not 'running'. `hint` is for a cluster that is known not to run. */
+  notRunning(hint = 'Start it first.'): Refusal {
+    return (this.phase === 'starting' ? this.unseen() : null) ?? fail('wrong-state', 'The cluster is not running.', hint)
   }
 
   /** Where the nodes are now. */
@@ -179,9 +200,9 @@ export class Cluster {
   async act(nodeId: string, action: NodeAction): Promise<Result<null, NodeActionCode | 'not-found'>> {
     const node = this.nodes.get(nodeId)?.node
     if (!node) return fail('not-found', `There is no node ${nodeId} in this cluster.`)
-    if (this.current !== 'running' && this.current !== 'starting') {
-      return fail('wrong-state', 'The cluster is not running.', 'Start the cluster first.')
-    }
+    if (this.current !== 'running' && this.current !== 'starting') return this.notRunning('Start the cluster first.')
+    const unseen = action === 'start' ? null : this.unseen([nodeId])
+    if (unseen !== null) return unseen
     if (action === 'start' && node.state === 'paused') return node.resume()
     return node[action]()
   }
@@ -203,7 +224,7 @@ export class Cluster {
     const node = this.nodes.get(nodeId)?.node
     if (!node) return fail('not-found', `There is no node ${nodeId} in this cluster.`)
     if (!PROTOCOLS[this.protocol].mayLie) return fail('protocol-unsupported', 'Only members of a PBFT cluster can be made to lie: the other protocols assume that nobody does.', 'Create a PBFT cluster to see lies tolerated.')
-    if (this.current !== 'running') return fail('wrong-state', 'The cluster is not running.', 'Start the cluster first.')
+    if (this.current !== 'running') return this.notRunning('Start the cluster first.')
     if (behaviour === 'honest') this.lies.delete(nodeId)
     else this.lies.set(nodeId, { lie: behaviour, sinceMs: this.options.nowMs() })
     node.applyBehaviour()
@@ -369,7 +390,8 @@ export class Cluster {
     const wasSilent = isSilent(this.latest.get(said.nodeId))
     this.latest.set(observation.nodeId, observation)
     if (wasSilent !== isSilent(said)) this.options.onState(this.remembered.clusterId)
-    this.options.onObservation(observation)
+    const doubt = said.reachability === 'stopped' ? unconfirmedStop(this, this.placed(said.nodeId).host?.name) : null
+    this.options.onObservation(doubt === null ? observation : { ...observation, reachability: 'unknown', reason: doubt })
     this.rememberAnswers()
   }
 

@@ -10,6 +10,10 @@ export const SANDBOX_LIMITS = {
   startRetryMaxMs: 60_000,
   /** A node whose host was out of reach is tried again after so long. */
   unreachedRetryMs: 15_000,
+  /** A console that starts has this long to connect to a host, before its members count as out of sight. */
+  connectGraceMs: 5_000,
+  /** A cluster that ran already waits at most this long for a host. Its members are taken up once it answers. */
+  takeUpTimeoutMs: 3_000,
   /** Between the kill and the end of a process. */
   killTimeoutMs: 3_000,
   /** While nobody leads, members are asked again this often. */

@@ -27,7 +27,7 @@ export type TransferCode = ControlCode | 'protocol-unsupported' | 'wrong-state' 
 export async function changeMembers(cluster: Cluster, change: SandboxMemberChange, host?: Place): Promise<Changed> {
   const changeable = supported(cluster.protocol, 'change-members')
   if (!changeable.ok && change.kind !== 'refill') return changeable
-  if (cluster.phase !== 'running') return fail('wrong-state', 'The cluster is not running.', 'Start it first.')
+  if (cluster.phase !== 'running') return cluster.notRunning()
   if (change.kind !== 'add' && cluster.node(change.nodeId) === undefined) return fail('not-found', `There is no node ${change.nodeId} in this cluster.`)
   if (cluster.file.shards !== undefined) return change.kind === 'refill' && !isDamaged(cluster, change.nodeId) ? notDamaged(change.nodeId) : changeShardMembers(cluster, change, host)
   const possible = hasKindFor(cluster, change)
@@ -114,7 +114,7 @@ async function promoteMember(cluster: Cluster, nodeId: string): Promise<Changed>
 export async function transferLeadership(cluster: Cluster, to: string | null, group?: number): Promise<Result<null, TransferCode>> {
   const transferable = supported(cluster.protocol, 'transfer-leadership')
   if (!transferable.ok) return transferable
-  if (cluster.phase !== 'running') return fail('wrong-state', 'The cluster is not running.', 'Start it first.')
+  if (cluster.phase !== 'running') return cluster.notRunning()
   if (to !== null && cluster.node(to) === undefined) return fail('not-found', `There is no node ${to} in this cluster.`)
   if (to !== null && cluster.divergence.lackedBy(to) !== undefined) return fail('wrong-state', `${to} holds writes that the others have lost, so it would answer with other data.`, 'Copy its folder, then replace it.')
   if (cluster.file.shards !== undefined) return transferInGroup(cluster, group ?? CONFIGURATION_GROUP, to)

@@ -6,7 +6,7 @@ import type { AgentFailureCode, FromAgent, NodeStart, ToAgent } from '../../../c
 import { AGENT_LIMITS } from '../../../contract/agent'
 import type { NodeProcessState, SandboxNode } from '../../../contract/sandbox'
 import type { NodeObservation } from '../../../core/observation'
-import { isOutOfReach, type Agent, type AgentExit, type HostCode } from '../hosts'
+import { isOutOfReach, type Agent, type AgentExit, type Host, type HostCode } from '../hosts'
 import { orAfter } from '../time/or-after'
 import { SANDBOX_LIMITS } from './limits'
 import type { NodeOptions } from './owner'
@@ -27,13 +27,11 @@ type Intent = 'run' | 'look' | 'stop' | 'kill'
 export class Node {
   readonly nodeId: string
   readonly port: number
-  /** It was left running on its host, and this console has not got there yet. */
-  isUnseen: boolean
   private readonly options: NodeOptions
   /** As it was started last; before that, as it would be. */
   private startedWith: NodeStart
   private process: Agent | null = null
-  private current: NodeProcessState = 'stopped'
+  private current: NodeProcessState
   private changedAtMs: number
   private why: string | null = null
   private restarts = 0
@@ -59,7 +57,7 @@ export class Node {
     this.nodeId = this.startedWith.nodeId
     this.port = this.startedWith.listen.port
     this.changedAtMs = options.nowMs()
-    this.isUnseen = options.wasRunning && this.goesOn
+    this.current = options.wasRunning && this.goesOn ? 'unknown' : 'stopped'
   }
 
   get state(): NodeProcessState {
@@ -96,8 +94,13 @@ export class Node {
     return this.process?.newerBuild ?? null
   }
 
-  get whyAway(): string | null {
-    return this.options.host.whyAway ?? null
+  /** It may run on its host, and this console has not got there. */
+  get isUnseen(): boolean {
+    return this.current === 'unknown'
+  }
+
+  get host(): Pick<Host, 'name' | 'route'> {
+    return this.options.host
   }
 
   /** Its process does not end with the console. */
@@ -227,7 +230,6 @@ export class Node {
   }
 
   private become(state: NodeProcessState, why: string | null): void {
-    this.isUnseen = false
     if (state === this.current && why === this.why) return
     if (state !== this.current) this.changedAtMs = this.options.nowMs()
     this.current = state
@@ -241,7 +243,7 @@ export class Node {
     // What an operator forced is done once: whether it was done is for the operator to see.
     const isForced = this.forced !== null
     for (let waitMs: number = SANDBOX_LIMITS.startRetryFirstMs; ; waitMs = Math.min(waitMs * 2, SANDBOX_LIMITS.startRetryMaxMs)) {
-      this.become('starting', null)
+      if (!this.isUnseen) this.become('starting', null)
       const outcome = await this.attempt()
       if (outcome.ok || isForced || !this.endedWithoutReason()) return outcome
       this.become('starting', `${outcome.error.message} It is started again in ${waitMs / 1000} s.`)
@@ -280,16 +282,21 @@ export class Node {
     const forked = await (this.intent === 'look' ? host.find?.(name) ?? fail('start-failed', 'It ended with its console.') : host.start(name))
     if (!forked.ok) {
       this.failure = forked.error
-      this.become('failed', forked.error.message)
-      if (isOutOfReach(forked.error.code)) setTimeout(() => this.comeBack(), SANDBOX_LIMITS.unreachedRetryMs).unref()
+      const isUnreached = isOutOfReach(forked.error.code)
+      this.become(isUnreached && this.goesOn ? 'unknown' : 'failed', forked.error.message)
+      if (isUnreached) setTimeout(() => this.comeBack(), SANDBOX_LIMITS.unreachedRetryMs).unref()
       return forked
     }
+    this.become('starting', null)
     return this.awaitReady(forked.value)
   }
 
   /** Its host was out of reach, or ended. */
   private comeBack(): void {
-    void this.options.mayReturn().then((may) => (may && this.isWanted() && this.process === null ? this.untilReady() : null))
+    void this.options.mayReturn().then((may) => {
+      const { intent } = this
+      return may && this.process === null && (intent === 'run' || intent === 'look') ? this.untilReady(intent) : null
+    })
   }
 
   private async awaitReady(process: Agent): Promise<Result<null, LifeCode>> {

@@ -1,10 +1,13 @@
 /** Asks one node over its control channel what it says, and never waits for another node. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { FromAgent } from '../../../contract/agent'
 import { AGENT_LIMITS } from '../../../contract/agent'
+import type { RouteBreak } from '../../../contract/reach'
 import { diff } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
 import { NO_SPACE, silentObservation } from '../../../core/observation'
 import { provenOffsetMs } from '../../../core/series'
+import type { Route } from '../hosts'
 import { SANDBOX_LIMITS } from './limits'
 import type { Node } from './node'
 
@@ -27,6 +30,10 @@ interface Asked {
 /** A node is quiet after this time without a request or a change. A round is left out only where rounds are at most `roundMsMax` apart. */
 const QUIET = { afterMs: 10_000, roundMsMax: 750 } as const
 
+/** The share of a node's time to answer that its host gets afterwards. Both together stay below the age at which answers are stale. */
+const ROUTE_SHARE = 0.75
+const CONNECTING = 'The console is connecting to its host.'
+
 /** One round of a cluster. While all its nodes are quiet, every second round is left out: answering is most of what they cost. */
 export function askRound(polls: readonly NodePoll[]): void {
   const isLeftOut = polls.every((poll) => poll.mayWait())
@@ -46,12 +53,18 @@ export class NodePoll {
   private soon: NodeJS.Timeout | null = null
   private asked: Asked | null = null
   private sequence = 0
+  /** What was last found wrong with the route to its host; null once the node is asked over a working one. */
+  private lastBreak: RouteBreak | null = null
+  private isChecking = false
+  /** Until then a node that was left running is not reported as unknown: its first answer would look like a change. By `performance.now()`. */
+  private graceEndsAtMs: number
   private lastAskedAtMs = -Infinity
   /** How long an answer may take before silence is reported: longer for a node that has just answered slowly. */
   private patienceMs: number = AGENT_LIMITS.observeTimeoutMs
 
   constructor(options: PollOptions) {
     this.options = options
+    this.graceEndsAtMs = options.node.isUnseen ? performance.now() + SANDBOX_LIMITS.connectGraceMs : 0
   }
 
   start(): void {
@@ -103,6 +116,7 @@ export class NodePoll {
   /** One that is still being asked is not asked again. */
   ask(): void {
     const { node } = this.options
+    if (node.isUnseen) return this.tellUnseen()
     if (node.state !== 'running' && node.state !== 'paused') return this.tellAbsence()
     if (this.asked) {
       if (!this.asked.late) return
@@ -140,7 +154,8 @@ export class NodePoll {
     const { asked } = this
     if (asked?.id !== id) return
     clearTimeout(asked.deadline)
-    this.asked = null
+    this.asked = this.lastBreak = null
+    this.graceEndsAtMs = 0
     const waitedMs = performance.now() - asked.sentAtMs
     this.patienceMs = Math.min(Math.max(AGENT_LIMITS.observeTimeoutMs, 2 * waitedMs), SANDBOX_LIMITS.observePatienceMaxMs)
     // It was paused and lives again: how long that took is no round trip.
@@ -160,16 +175,68 @@ export class NodePoll {
     return { clusterId, nodeId: node.nodeId, name: node.nodeId, atMs: nowMs(), source: node.source }
   }
 
+  /** On another host, silence counts against the node only if the host answers meanwhile. */
   private tellSilence(): void {
+    const route = this.options.node.host.route
+    if (route === undefined) this.tellTimeout()
+    else void this.explainSilence(route)
+  }
+
+  private async explainSilence(route: Route): Promise<void> {
+    const found = await this.checkRoute(route)
+    const { asked } = this
+    if (found === undefined || asked?.late !== true) return
+    if (found !== null) return this.tellBreak(found)
+    if (this.lastBreak === null && route.connectedAtMs <= asked.sentAtMs) return this.tellTimeout()
+    // The route is back, and the request may have been lost with it.
+    clearTimeout(asked.deadline)
+    this.asked = this.lastBreak = null
+    this.ask()
+  }
+
+  /** Returns undefined if a check is under way already, or nobody waits for it any longer. */
+  private async checkRoute(route: Route): Promise<RouteBreak | null | undefined> {
+    if (this.isChecking) return undefined
+    this.isChecking = true
+    const found = await route.findBreak(ROUTE_SHARE * this.patienceMs)
+    // After a short break the host's reply overtakes that of the node.
+    if (found === null) await sleep(SANDBOX_LIMITS.changedObserveEveryMs)
+    this.isChecking = false
+    return this.isOn ? found : undefined
+  }
+
+  private tellTimeout(): void {
     const paused = this.options.node.state === 'paused'
-    const reason = paused ? 'The process is paused and does not answer.' : this.options.node.whyAway ?? `It did not answer within ${Math.round(this.patienceMs)} ms.`
+    const reason = paused ? 'The process is paused and does not answer.' : `It did not answer within ${Math.round(this.patienceMs)} ms.`
     this.options.onObservation(silentObservation(this.about(), 'timeout', reason))
+  }
+
+  private tellBreak(found: RouteBreak): void {
+    this.lastBreak = found
+    this.options.onObservation({ ...silentObservation(this.about(), 'tunnel-down', found.message), unreachedHost: found.host })
+  }
+
+  private tellUnseen(): void {
+    const { node } = this.options
+    const { route } = node.host
+    if (route === undefined || (node.reason === null && performance.now() < this.graceEndsAtMs)) return this.tellUnknown(node.reason ?? CONNECTING)
+    void this.checkRoute(route).then((found) => {
+      if (found === undefined || !node.isUnseen) return
+      // The route may be back before the node is tried again.
+      const cause = found ?? this.lastBreak
+      if (cause === null) this.tellUnknown(node.reason ?? CONNECTING)
+      else this.tellBreak(cause)
+    })
+  }
+
+  private tellUnknown(reason: string): void {
+    if (performance.now() >= this.graceEndsAtMs || this.options.node.reason !== null) this.options.onObservation(silentObservation(this.about(), 'unknown', reason))
   }
 
   private tellAbsence(): void {
     const { node, onObservation } = this.options
-    if (node.isUnseen || (node.goesOn && node.state === 'starting' && node.runsWith === null && node.reason === null)) onObservation(silentObservation(this.about(), 'unknown', 'The console is connecting to its host.'))
-    else if (node.state === 'starting') onObservation(silentObservation(this.about(), 'unknown', node.reason ?? 'The process is starting.'))
+    if (node.goesOn && node.state === 'starting' && node.runsWith === null && node.reason === null) this.tellUnknown(CONNECTING)
+    else if (node.state === 'starting') this.tellUnknown(node.reason ?? 'The process is starting.')
     else if (node.state === 'stopped') onObservation(silentObservation(this.about(), 'stopped', node.reason ?? 'The process was stopped.'))
     else if (node.state === 'damaged') onObservation(silentObservation(this.about(), 'damaged', node.reason ?? 'Its log is damaged.'))
     else if (node.failure?.code === NO_SPACE) onObservation({ ...silentObservation(this.about(), 'ended', node.failure.message), alarms: [{ code: NO_SPACE, text: node.failure.message }] })

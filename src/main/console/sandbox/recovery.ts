@@ -39,7 +39,7 @@ export async function recoverCluster(cluster: Cluster): Promise<Result<Recovered
 async function recover(cluster: Cluster): Promise<Result<Recovered, RecoverCode>> {
   const recoverable = supported(cluster.protocol, 'recover')
   if (!recoverable.ok) return recoverable
-  if (cluster.phase !== 'running') return fail('wrong-state', 'The cluster is not running.', 'Start it first: its members may all be there.')
+  if (cluster.phase !== 'running') return cluster.notRunning('Start it first: its members may all be there.')
   if (cluster.file.shards !== undefined) {
     const losses = await recoverGroups(cluster)
     return losses.ok ? ok({ ...(await forget(cluster)), losses: losses.value }) : losses

@@ -24,7 +24,7 @@ export async function restartTerms(cluster: Cluster): Promise<Result<null, Resta
   const restartable = supported(cluster.protocol, 'restart-terms')
   if (!restartable.ok) return restartable
   if (cluster.file.shards !== undefined) return fail('protocol-unsupported', 'The terms of a sharded cluster cannot be restarted.', 'If a group has used up its terms, create a new cluster and copy the data.')
-  if (cluster.phase !== 'running') return fail('wrong-state', 'The cluster is not running.', 'Start it first: every member must say where its log stands.')
+  if (cluster.phase !== 'running') return cluster.notRunning('Start it first: every member must say where its log stands.')
   const moment = await cluster.observeAnew()
   const members = cluster.file.nodes.map(({ nodeId }) => termsOf(nodeId, moment.observations))
   const silent = cluster.file.nodes.filter((_, i) => members[i] === null).map(({ nodeId }) => nodeId)

@@ -57,11 +57,11 @@ export async function beginRollout(cluster: Cluster, wanted: ProtocolOptions, is
 
 /** Answers once the first member is about to be restarted. */
 export async function beginUpgrade(cluster: Cluster): Promise<Result<null, OptionsRefusal | LifeCode>> {
-  if (cluster.phase !== 'running') return fail('wrong-state', 'The cluster is not running.', 'Start it: its members then run the program of this console.')
+  if (cluster.phase !== 'running') return cluster.notRunning('Start it: its members then run the program of this console.')
   const [newer] = cluster.file.nodes.flatMap(({ nodeId }) => cluster.node(nodeId)?.newerBuild ?? [])
   if (newer !== undefined) return fail('wrong-state', `Members run a newer Quorate than this console: ${newer}.`, 'Update this console. To go back, stop the cluster and start it from here.')
   const due = cluster.onOtherProgram
-  if (due.length === 0) return fail('nothing-to-do', 'All members run the program of this console already.')
+  if (due.length === 0) return cluster.unseen() ?? fail('nothing-to-do', 'All members run the program of this console already.')
   const derivation = await look(cluster)
   const refused = quorumRefusal(due, derivation)
   return refused === null ? cluster.operations.start(upgrade(cluster, { nodeIds: [...leaderLast(due, leadersIn(cluster, derivation)[0] ?? null)] })) : { ok: false, error: refused }

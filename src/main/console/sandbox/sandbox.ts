@@ -100,6 +100,14 @@ export class Sandbox {
     return (entry.following ??= this.takeOver(entry).finally(() => (entry.following = null)))
   }
 
+  /** Like `follow`. The members of a changed cluster are then taken up again. */
+  private async keepUp(entry: Entry): Promise<boolean> {
+    const { clusterId } = entry.cluster.file
+    const isNew = await this.follow(entry)
+    if (isNew && !entry.isGone && this.running.has(clusterId)) void this.takeUpAgain(clusterId)
+    return isNew
+  }
+
   /** Takes over what another console has made of the cluster meanwhile. Returns whether there was anything. */
   private async takeOver(entry: Entry): Promise<boolean> {
     const { cluster, load, copies } = entry
@@ -149,7 +157,7 @@ export class Sandbox {
   async look(clusterId: string): Promise<Result<null, Missing>> {
     this.lookedAt.add(clusterId)
     const entry = await this.current(clusterId)
-    if (entry?.cluster.phase === 'stopped' && this.running.has(clusterId) && !entry.isGone && placesOf(entry.cluster.file).length > 0) await entry.cluster.look()
+    if (entry?.cluster.isIdle === true && this.running.has(clusterId) && !entry.isGone && placesOf(entry.cluster.file).length > 0) await entry.cluster.look()
     if (entry?.isGone) await this.leaveHosts(entry.cluster.file)
     return entry ? ok(null) : this.missing(clusterId)
   }
@@ -173,7 +181,7 @@ export class Sandbox {
     if (this.closed) return ending()
     if (entry.isGone) return fail('start-failed', 'Another console has removed this cluster from its hosts.', 'Remove it here too.')
     if (entry.cluster.phase === 'stopping') return fail('start-failed', 'The cluster is still being stopped.', 'Start it once it has stopped.')
-    if (!this.lookedAt.delete(clusterId) && entry.cluster.phase !== 'stopped') return ok(null)
+    if (!this.lookedAt.delete(clusterId) && !entry.cluster.isIdle) return ok(null)
     const { refusal, operation } = entry.cluster.operations
     if (refusal !== null && operation?.kind === 'options' && operation.steps.every(({ step }) => step === 'waiting')) return fail('start-failed', 'Its options are being changed at this moment.', 'Start it again in a moment.')
     const [remembered, started] = await Promise.all([this.remember(entry, true), entry.cluster.start()])
@@ -300,12 +308,12 @@ export class Sandbox {
 
   /** Asks every node what it says. */
   ask(): void {
-    for (const [clusterId, entry] of this.closed ? [] : this.entries) {
+    for (const entry of this.closed ? [] : this.entries.values()) {
       entry.cluster.ask()
       void showRunningPlan(entry.cluster)
       if (entry.isGone || performance.now() - entry.lookedAtMs < SANDBOX_LIMITS.copyLookEveryMs) continue
       entry.lookedAtMs = performance.now()
-      if (entry.cluster.operations.refusal === null) void this.follow(entry).then<unknown>((isNew) => (entry.isGone ? this.leaveHosts(entry.cluster.file) : isNew && this.running.has(clusterId) ? this.takeUpAgain(clusterId) : null))
+      if (entry.cluster.operations.refusal === null) void this.keepUp(entry).then(() => (entry.isGone ? this.leaveHosts(entry.cluster.file) : undefined))
     }
   }
 
@@ -345,7 +353,7 @@ export class Sandbox {
       onState: () => onState(cluster.state()),
       onNodes: () => this.nodesChanged(clusterId),
       write: () => this.write(entry, () => true),
-      follow: () => this.follow(entry), published: () => published(this.entries.get(clusterId) ?? entry),
+      follow: () => this.keepUp(entry), published: () => published(this.entries.get(clusterId) ?? entry),
       clusters: () => this.files(),
     })
     const load = loadFor(cluster, this.options)

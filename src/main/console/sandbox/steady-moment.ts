@@ -2,6 +2,7 @@
 import type { ClusterMoment } from '../../../core/observation'
 import { derive } from '../../../core/observe'
 import type { Cluster } from './cluster'
+import { isSilent } from './cluster-state'
 import { SANDBOX_LIMITS } from './limits'
 
 /** Asks the members anew, and again for a while if what is wrong may pass by itself. */
@@ -11,7 +12,7 @@ export async function steadyMoment(cluster: Cluster): Promise<ClusterMoment> {
     const moment = await cluster.observeAnew()
     const { state, margin } = derive(moment, moment.atMs)
     const isElecting = state === 'no-quorum' && margin.answering >= margin.needed
-    const isLate = moment.observations.some(({ nodeId, reachability }) => reachability === 'timeout' && cluster.node(nodeId)?.state === 'running')
+    const isLate = moment.observations.some((each) => isSilent(each) && cluster.node(each.nodeId)?.state === 'running')
     if (!(isElecting || isLate) || performance.now() >= endMs) return moment
     await new Promise((resolve) => setTimeout(resolve, SANDBOX_LIMITS.leaderSearchEveryMs))
   }

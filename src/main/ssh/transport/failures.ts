@@ -13,22 +13,28 @@ export const unanswered = ({ name }: Host, ms: number, stage: string): Why => ({
 /** The first of several factors was right. */
 export const partlyIn = (attempt: string): string => `The server accepted ${attempt}, and asks for one more proof.`
 
+/** The server would have taken the key. */
+export const notSigned = (attempt: string, why: string): string => `The ${attempt} could not sign: ${why.replace(/\.$/, '')}.`
+
 /** What was tried to log in, and how the server took it. */
 export interface Attempts {
   /** Right, but not enough. */
   readonly accepted: readonly string[]
   readonly rejected: readonly string[]
+  /** Why keys of this machine were of no use, as sentences. That is no fault of the server. */
+  readonly unusable?: readonly string[]
 }
 
-export function loginRejected({ name, user }: Host, { accepted, rejected }: Attempts): Why {
+export function loginRejected({ name, user }: Host, { accepted, rejected, unusable = [] }: Attempts): Why {
   const tried = rejected.length === 0 ? `There was nothing ${accepted.length === 0 ? '' : 'else '}to log in with.` : `Tried: ${rejected.join(', ')}.`
   if (accepted.length > 0) {
     return { code: 'login-rejected', message: `${name} accepted ${accepted.join(' and ')} of ${user}, and asks for one more proof. ${tried}`, hint: 'The server wants more than one (AuthenticationMethods in its sshd_config). In its window, Quorate asks for a password or a code.' }
   }
-  return {
-    code: 'login-rejected', message: `${name} did not let ${user} in. ${tried}`,
-    hint: `Check that one of your keys is in ~/.ssh/authorized_keys of ${user} on ${name}, and that User and IdentityFile are right in your SSH configuration.`,
-  }
+  const here = 'Make that key usable on this machine: correct the file, give its passphrase, or load it into your SSH agent.'
+  const there = `Check that one of your keys is in ~/.ssh/authorized_keys of ${user} on ${name}, and that User and IdentityFile are right in your SSH configuration.`
+  if (unusable.length === 0) return { code: 'login-rejected', message: `${name} did not let ${user} in. ${tried}`, hint: there }
+  if (rejected.length === 0) return { code: 'login-rejected', message: `No key could be used to log in to ${name} as ${user}. ${unusable.join(' ')}`, hint: here }
+  return { code: 'login-rejected', message: `${name} did not let ${user} in. ${tried} ${unusable.join(' ')}`, hint: `${here} ${there}` }
 }
 
 export const noCommonAlgorithm = ({ name }: Host, why: string): Why => ({ code: 'no-common-algorithm', message: `${name} offers no algorithm that is safe to use: ${why}.`, hint: 'Update its SSH server, or name the algorithm in your SSH configuration.' })

@@ -5,6 +5,7 @@ import type { Questions } from '../connection'
 import { SSH_LIMITS } from '../limits'
 import type { HostSettings } from '../settings'
 import { heldKeys, type HeldKey } from './agent'
+import { readPrivateKey, type KeyProblem } from './private-key'
 
 /** Node finds only some of the names that this package exports. */
 const { BaseAgent, OpenSSHAgent, utils } = ssh2
@@ -40,16 +41,18 @@ export class OfferedKey extends BaseAgent<ParsedKey> {
 
 export interface Offer {
   readonly keys: readonly OfferedKey[]
-  /** What else the agent holds for this host, and only the system's `ssh` can use; null: nothing. */
+  /** A further key for this host that only the system's `ssh` can use; null: nothing. */
   readonly onlySsh: string | null
 }
 
 /** `skipped` hears of each key file that is there and cannot be used. */
 export async function offeredKeys(settings: HostSettings, questions: Questions, skipped: (why: string) => void): Promise<Offer> {
   const files: Key[] = []
+  let foreign: string | null = null
   for (const file of settings.identityFiles) {
     const key = await keyInFile(file, settings.name, questions, skipped)
-    if (key !== null) files.push(key)
+    if (key === 'foreign') foreign ??= `the format of the key ${file}`
+    else if (key !== null) files.push(key)
   }
   const { identityAgent: agent, identitiesOnly } = settings
   const held = agent === null ? [] : await heldKeys(agent)
@@ -59,7 +62,7 @@ export async function offeredKeys(settings: HostSettings, questions: Questions, 
   const usable = [...held.filter(isNamed), ...(identitiesOnly ? [] : held.filter((key) => !isNamed(key)))]
   const alone = files.filter((key) => !held.some(({ publicKey }) => isSame(key, publicKey)))
   const keys = [...usable.flatMap((key) => inAgent(agent ?? '', key)), ...alone].slice(0, SSH_LIMITS.keysOfferedMax)
-  return { keys: keys.map((key) => new OfferedKey(key)), onlySsh: usable.map(onlySshHas).find((what) => what !== null) ?? null }
+  return { keys: keys.map((key) => new OfferedKey(key)), onlySsh: usable.map(onlySshHas).find((what) => what !== null) ?? foreign }
 }
 
 const isSame = (key: Key, publicKey: Buffer): boolean => key.publicKey.getPublicSSH().equals(publicKey)
@@ -81,16 +84,16 @@ async function readKeyFile(file: string): Promise<Buffer | null> {
   return found === null || found.size > SSH_LIMITS.keyFileBytesMax ? null : readFile(file).catch(() => null)
 }
 
-const parsed = (content: Buffer | ParsedKey, passphrase?: string): ParsedKey | null => {
-  const key = utils.parseKey(content, passphrase)
+const parsed = (content: Buffer): ParsedKey | null => {
+  const key = utils.parseKey(content)
   return key instanceof Error ? null : key
 }
 
 /** OpenSSH tries these where the configuration names no file. Most of them do not exist. */
 const USUAL_FILE = /[\\/]\.ssh[\\/]id_(rsa|dsa|xmss|ecdsa|ecdsa_sk|ed25519|ed25519_sk)$/
 
-/** Null if there is no private key. */
-async function keyInFile(file: string, host: string, questions: Questions, skipped: (why: string) => void): Promise<Key | null> {
+/** Null if there is no private key that can be used; 'foreign' if only the system's `ssh` can read it. */
+async function keyInFile(file: string, host: string, questions: Questions, skipped: (why: string) => void): Promise<Key | 'foreign' | null> {
   if (file.endsWith('.pub')) return null
   const found = await stat(file).catch(() => null)
   if (found === null) return (USUAL_FILE.test(file) || (await readKeyFile(`${file}.pub`)) !== null || skipped(`${file} does not exist.`), null)
@@ -98,27 +101,32 @@ async function keyInFile(file: string, host: string, questions: Questions, skipp
   if (process.platform !== 'win32' && (found.mode & 0o077) !== 0) return (skipped(`${file} can be read by others than its owner. Run: chmod 600 ${file}`), null)
   const content = await readFile(file).catch(() => null)
   if (content === null) return (skipped(`${file} cannot be read.`), null)
-  let key = parsed(content)
-  const publicKey = key ?? parsed((await readKeyFile(`${file}.pub`)) ?? Buffer.alloc(0))
-  const open = async (): Promise<ParsedKey | null> => (key ??= await unlocked(content, file, host, questions))
+  let key = readPrivateKey(content)
+  const open = async (): Promise<ParsedKey | KeyProblem> => (key = key === 'locked' ? await unlocked(content, file, host, questions) : key)
+  const publicKey = key === 'locked' ? parsed((await readKeyFile(`${file}.pub`)) ?? Buffer.alloc(0)) : null
   const shown = publicKey ?? (await open())
-  if (shown === null) return (skipped(`${file} could not be opened: it holds no key, or its passphrase was not given.`), null)
+  if (typeof shown === 'string') return (skipped(`${file} could not be opened: ${PROBLEMS[shown]}.`), shown === 'foreign' ? shown : null)
   return {
     name: file, publicKey: shown,
     sign: (data, { hash }, done) => void open().then((opened) => {
-      const signature: unknown = opened?.sign(data, hash)
+      if (typeof opened === 'string') return done(new Error(PROBLEMS[opened]))
+      const signature: unknown = opened.sign(data, hash)
       if (Buffer.isBuffer(signature)) done(null, signature)
-      else done(new Error(`${file} was not opened.`))
+      else done(new Error('it holds no private key'))
     }, done),
   }
 }
 
-async function unlocked(content: Buffer, file: string, host: string, questions: Questions): Promise<ParsedKey | null> {
+const PROBLEMS: Readonly<Record<KeyProblem, string>> = {
+  locked: 'its passphrase was not given', foreign: "only the system's ssh reads its format", 'no-key': 'it holds no key',
+}
+
+async function unlocked(content: Buffer, file: string, host: string, questions: Questions): Promise<ParsedKey | KeyProblem> {
   for (let tries = 0; tries < SSH_LIMITS.secretTriesMax; tries += 1) {
     const passphrase = await questions.secret({ kind: 'passphrase', host, text: file, isVisible: false, isRepeated: tries > 0 })
-    if (passphrase === null) return null
-    const key = parsed(content, passphrase)
-    if (key !== null) return key
+    if (passphrase === null) break
+    const key = readPrivateKey(content, passphrase)
+    if (key !== 'locked') return key
   }
-  return null
+  return 'locked'
 }

@@ -10,7 +10,9 @@ const REQUESTS = ['CHANNEL_OPEN', 'CHANNEL_REQUEST', 'GLOBAL_REQUEST'] as const
 type Handlers = { USERAUTH_FAILURE: LoginAnswer } & Record<(typeof REQUESTS)[number], (...given: unknown[]) => void>
 
 interface Inside {
-  readonly _protocol?: { readonly _handlers: Handlers; _onWrite: (data: Buffer) => void; rekey(): void }
+  readonly _protocol?: { readonly _handlers: Handlers; _onWrite: (data: Buffer) => void; rekey(): void; ping(): void }
+  /** Hear the replies to global requests, in their order. They get an Error if the connection ends first. */
+  readonly _callbacks?: ((outcome: boolean | Error) => void)[]
 }
 
 const inside = (client: Client): Inside['_protocol'] => (client as unknown as Inside)._protocol
@@ -49,5 +51,11 @@ export function onSent(client: Client, listener: (bytes: number) => void): void 
     send(data)
   }
 }
+
+/** Sends a keepalive request. Any reply will do, also a refusal. */
+export const ping = (client: Client): Promise<boolean> => new Promise((resolve) => {
+  ;(client as unknown as Inside)._callbacks?.push((outcome) => resolve(!(outcome instanceof Error)))
+  inside(client)?.ping()
+})
 
 export const renewKeys = (client: Client): void => inside(client)?.rekey()

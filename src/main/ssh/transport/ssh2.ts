@@ -11,10 +11,10 @@ import type { HostTrust } from '../trust'
 import { agreedOn, OFFERED } from './algorithms'
 import { ChannelStream } from './channel-stream'
 import { Ending } from './ending'
-import { broken, ended, flooded, loginRejected, noChannel, noCommonAlgorithm, noSsh, nothingThere, partlyIn, silent, unanswered } from './failures'
+import { broken, ended, flooded, loginRejected, noChannel, noCommonAlgorithm, noSsh, nothingThere, notSigned, partlyIn, silent, unanswered } from './failures'
 import { loginHandler } from './login'
 import { isSilent } from './silence'
-import { onLoginAnswer, onRequest, onSent, renewKeys } from './ssh2-inside'
+import { onLoginAnswer, onRequest, onSent, ping, renewKeys } from './ssh2-inside'
 
 export interface HopOptions {
   readonly settings: HostSettings
@@ -49,7 +49,7 @@ class Hop {
   /** The right one, once it was shown. */
   private key: Buffer | null = null
   private attempt: string | null = null
-  private readonly attempts = { accepted: [] as string[], rejected: [] as string[] }
+  private readonly attempts = { accepted: [] as string[], rejected: [] as string[], unusable: [] as string[] }
   private methodsLeft: readonly string[] | null = null
   /** The last attempt was right, and the server asks for one more. */
   private isPartial = false
@@ -88,7 +88,7 @@ class Hop {
           onlySsh: (what) => this.handOn(what),
           methodsLeft: () => this.methodsLeft,
           trying: (what) => this.trying(what),
-          skipped: (why) => options.tell({ step: 'login', ok: false, code: null, text: why, hint: null }),
+          skipped: (why) => this.unusable(why),
           waiting: (isAsked) => (isAsked ? clearTimeout(this.deadline) : this.expectWithin(SSH_LIMITS.loginTimeoutMs)),
         }),
       })
@@ -182,9 +182,15 @@ class Hop {
   }
 
   private failed(error: Error & { readonly level?: string }): void {
-    // A key that could not be used: the next one is tried.
-    if (error.level === 'agent') return
-    this.give(this.refusal ?? this.explain(error))
+    // After a key that could not sign, the next one is tried.
+    if (error.level !== 'agent') return this.give(this.refusal ?? this.explain(error))
+    if (this.attempt !== null) this.unusable(notSigned(this.attempt, error.message))
+    this.attempt = null
+  }
+
+  private unusable(why: string): void {
+    this.attempts.unusable.push(why)
+    this.options.tell({ step: 'login', ok: false, code: null, text: why, hint: null })
   }
 
   private explain(error: Error & { readonly level?: string }): Failure<ReachCode> {
@@ -218,10 +224,15 @@ class Hop {
       transport: 'ssh2',
       run: (script) => this.run(script),
       dial: (to) => this.dial(to),
-      check: async () => void ((await isSilent((to) => this.dial(to))) && this.give(silent(this.options.settings))),
+      ping: () => this.ping(),
+      check: async () => void ((await isSilent(this.ping())) && this.give(silent(this.options.settings))),
       onClose: (listener) => this.ending.on(listener),
       close: () => void this.client.end(),
     }
+  }
+
+  private ping(): Promise<boolean> {
+    return this.ending.why === null ? ping(this.client).catch(() => false) : Promise.resolve(false)
   }
 
   private async run(script: string): Promise<Result<RemoteProcess, ReachCode>> {

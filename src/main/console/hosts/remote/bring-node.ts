@@ -6,6 +6,7 @@ import { constants, gzip } from 'node:zlib'
 import { fail, ok, type Failure, type Result } from '../../../../core/base'
 import type { EnterCode, ReachCode } from '../../../../contract/reach'
 import type { Connection } from '../../../ssh'
+import { VERSION_CHARACTERS } from './integrity'
 import { Lines } from './lines'
 import { packageFor, readNode } from './node-package'
 import { REMOTE_PLACES } from './places'
@@ -13,7 +14,6 @@ import { REMOTE_PLACES } from './places'
 /** A slow line takes minutes for it. */
 const UPLOAD_TIMEOUT_MS = 9 * 60_000
 const MEGABYTE = 1_000_000
-const VERSION_CHARACTERS = 16
 
 /** Sent in pieces, so that people see how far it is. */
 const PIECE_BYTES = MEGABYTE

@@ -9,6 +9,7 @@ import { isPackaged } from '../../../installed'
 import { quoted, type Connection } from '../../../ssh'
 import { bringNode, type TellSent } from './bring-node'
 import type { FromEntrance, ToEntrance } from './entrance'
+import { CHANGED_HINT, PROGRAM_FILES, VERSION_CHARACTERS, versionOf } from './integrity'
 import { Lines } from './lines'
 import { REMOTE_PLACES } from './places'
 
@@ -30,14 +31,12 @@ export interface Programs {
   readonly build: string
 }
 
-const VERSION_CHARACTERS = 16
 const sha256 = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex')
 
 export async function readPrograms(folder: string, release: string): Promise<Programs> {
-  const names = [REMOTE_PLACES.keeper, REMOTE_PLACES.agent]
-  const contents = await Promise.all(names.map((name) => readFile(path.join(folder, name))))
-  const files = contents.map((content, i) => ({ name: names[i] ?? '', bytes: content.length, sha256: sha256(content) }))
-  const version = sha256(files.map((file) => file.sha256).join()).slice(0, VERSION_CHARACTERS)
+  const contents = await Promise.all(PROGRAM_FILES.map((name) => readFile(path.join(folder, name))))
+  const files = contents.map((content, i) => ({ name: PROGRAM_FILES[i] ?? '', bytes: content.length, sha256: sha256(content) }))
+  const version = versionOf(files.map((file) => file.sha256))
   // Files inside of app.asar have no time of their own.
   const { mtime } = await stat(isPackaged ? process.execPath : path.join(folder, REMOTE_PLACES.agent))
   return { entrance: await readFile(path.join(folder, 'entrance.js'), 'utf8'), contents, wanted: { version, files }, build: `${release}, built ${mtime.toISOString()}` }
@@ -57,12 +56,18 @@ const HINTS: Readonly<Record<Exclude<EnterCode, 'start-failed'>, string>> = {
   'node-too-old': 'Install Node 20 or newer there.',
   'no-space': 'Free some space in the home folder there.',
   'read-only': 'The home folder there has to be writable for its user.',
-  'agent-changed': 'If nobody you know changed it, find out who did. Then remove the folder that holds it, and try again.',
+  'agent-changed': CHANGED_HINT,
 }
 
-/** One that was brought comes first: what else is there was too old. Then Node is looked for where a login shell finds it, and where people install it. */
+/**
+ * One that was brought comes first: what else is there was too old. It runs only if it has the hash that names its folder. Then Node is looked for
+ * where a login shell finds it, and where people install it.
+ */
 const scriptFor = (entrance: string, mark: string): string => `
 node=$(ls "$HOME"/${REMOTE_PLACES.root}/${REMOTE_PLACES.node}/*/node 2>/dev/null | tail -n 1)
+if [ -n "$node" ] && [ "$(sha256sum < "$node" | cut -c 1-${VERSION_CHARACTERS})" != "$(basename "$(dirname "$node")")" ]; then
+  echo ${mark}; echo '{"kind":"failed","code":"agent-changed","text":"The Node in ~/${REMOTE_PLACES.root}/${REMOTE_PLACES.node} is not what Quorate put there. It was not started."}'; exit
+fi
 [ -n "$node" ] || node=$(command -v node || for each in /usr/local/bin/node /opt/homebrew/bin/node "$HOME"/.nvm/versions/node/*/bin/node; do [ -x "$each" ] && echo "$each"; done | tail -n 1)
 if [ -z "$node" ]; then echo ${mark}; echo '{"kind":"failed","code":"no-node","text":"There is no Node."}'; exit; fi
 exec "$node" --input-type=module -e ${quoted(entrance)}`

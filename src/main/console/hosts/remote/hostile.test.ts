@@ -170,3 +170,17 @@ it('a login shell that prints lines without end is given up', async () => {
   const lines = new Lines(link)
   await expect(async () => { for (let read = 0; read < 1_000; read += 1) await lines.next() }).rejects.toThrow(RangeError)
 })
+
+it('a keeper that does not check programs is asked to start none that the entrance refuses', async () => {
+  const link = new Link()
+  const changed = { ok: false, error: { code: 'agent-changed', message: 'agent.js is not what Quorate put there.' } } as const
+  const entrances = [ok(keeperChannel(link)), changed]
+  const host = new RemoteHost({ name: 'db1', address: '10.0.0.5', directory: '/d', log: { warn: ignore }, program: async () => PROGRAM, enter: async () => entrances.shift() ?? changed })
+  onTestFinished(() => host.close())
+  void host.folders()
+  await settled()
+  link.say({ t: 'item', id: link.idOf('agents.watch'), payload: { kind: 'here', bootId: 'b', running: [], ended: [] } })
+  await settled()
+  expect(await host.start(MEMBER.name)).toMatchObject({ error: { code: 'start-failed', message: changed.error.message } })
+  expect(link.idOf('agent.start')).toBeUndefined()
+})

@@ -94,7 +94,7 @@ export class Keeper {
       'keeper.leave': () => ok(this.isEmpty && this.options.leave()),
       'agents.watch': (_input, sink) => {
         const running = [...this.running].map(([name, { agent }]) => ({ name, pid: agent.pid }))
-        sink.push({ kind: 'here', bootId: this.options.bootId, running, ended: [...this.ended.values()] })
+        sink.push({ kind: 'here', bootId: this.options.bootId, running, ended: [...this.ended.values()], checksPrograms: true })
         this.watchers.add(sink)
         return ok(() => {
           for (const [folder, holder] of this.claims) if (holder === caller) this.claims.delete(folder)

@@ -13,6 +13,7 @@ import { serveChannel } from '../../../../wire/serve'
 import { childProcesses } from '../local/child-process'
 import { localHost } from '../local/local-host'
 import { freePort } from '../local/ports'
+import { checkProgram } from './integrity'
 import { Keeper } from './keeper'
 import { REMOTE_PLACES } from './places'
 
@@ -77,7 +78,10 @@ async function main(): Promise<void> {
   process.chdir(root)
   const host = localHost({
     directory: clusters, parse: parseFromAgent, log,
-    fork: (name, version = own) => childProcesses({ agentEntry: path.join(path.dirname(program), version, REMOTE_PLACES.agent), log })(name),
+    fork: async (name, version = own) => {
+      const checked = await checkProgram(root, version, process.execPath)
+      return checked.ok ? childProcesses({ agentEntry: path.join(path.dirname(program), version, REMOTE_PLACES.agent), log })(name) : checked
+    },
   })
   const end = (): void => {
     host.close()

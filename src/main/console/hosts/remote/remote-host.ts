@@ -7,8 +7,9 @@ import type { CallName, InputOf } from '../../../../contract/define'
 import type { EndedAgent, KeeperContract, KeeperNews } from '../../../../contract/keeper'
 import type { Channel } from '../../../../wire/channel'
 import { createClient, type ClientOf } from '../../../../wire/client'
-import { isOutOfReach, type Agent, type AgentExit, type AgentSignal, type Folder, type Host, type HostCode, type OutOfReach, type Tried } from '../host'
+import { isOutOfReach, type Agent, type AgentExit, type AgentSignal, type Folder, type Host, type HostCode, type OutOfReach, type Route, type Tried } from '../host'
 import { readBacklog } from './backlog'
+import { KeeperRoute } from './keeper-route'
 import { isWithin } from './places'
 import { endOf, newerBuild, readNote, replaceNote, restartSince, type StartNote } from './start-note'
 
@@ -23,6 +24,8 @@ export interface RemoteHostOptions {
   readonly build?: () => Promise<string>
   /** Leads to the keeper. Called again after each loss of the connection. */
   readonly enter: () => Promise<Result<Channel>>
+  /** Checks the SSH connections that lead there; left out: there are none. */
+  readonly findBreak?: Route['findBreak']
   readonly log: { warn(text: string): void }
 }
 
@@ -38,7 +41,7 @@ const AGENTS_MAX = 1_024
 /** While an agent is being stopped. */
 const LOOK_EVERY_MS = 20
 const newsSchema: v.GenericSchema<unknown, KeeperNews> = v.variant('kind', [
-  v.object({ kind: v.literal('here'), bootId: text, running: v.array(v.object({ name: text, pid: count })), ended: v.array(v.object(ended)) }),
+  v.object({ kind: v.literal('here'), bootId: text, running: v.array(v.object({ name: text, pid: count })), ended: v.array(v.object(ended)), checksPrograms: v.exactOptional(v.literal(true)) }),
   v.object({ kind: v.literal('said'), name: text, pid: count, message: v.unknown() }),
   v.object({ kind: v.literal('ended'), ...ended }),
 ])
@@ -51,7 +54,7 @@ const startedSchema = v.object({ pid: count, program: v.exactOptional(text), sta
 export class RemoteHost implements Host {
   readonly via = 'ssh'
   readonly keepsAgents = true
-  whyAway: string | null = null
+  readonly route: KeeperRoute
   private readonly options: RemoteHostOptions
   private readonly agents = new Map<string, RemoteAgent>()
   /** Those that have ended, by name: another console may start them again. */
@@ -59,6 +62,8 @@ export class RemoteHost implements Host {
   private unread = 0
   private shunnedUntilMs = 0
   private bootId: string | null = null
+  /** The keeper checks a program each time it starts it. */
+  private checksPrograms = false
   /** The process of each agent that runs there, as the keeper has told it. */
   private running = new Map<string, number>()
   /** Who had ended when the connection was made; null before that. */
@@ -69,6 +74,7 @@ export class RemoteHost implements Host {
 
   constructor(options: RemoteHostOptions) {
     this.options = options
+    this.route = new KeeperRoute(options.name, options.findBreak ?? (() => Promise.resolve(null)))
   }
 
   get name(): string {
@@ -125,7 +131,13 @@ export class RemoteHost implements Host {
     return owner.ok ? owner.value : null
   }
 
-  start(name: string): ReturnType<Host['start']> {
+  async start(name: string): ReturnType<Host['start']> {
+    // An older keeper starts whatever it finds. The entrance checks the files with each new connection, so one is made for that.
+    if (this.client?.state === 'connected' && !this.checksPrograms) {
+      const entered = await this.options.enter()
+      if (entered.ok) entered.value.close()
+      else return entered.error.code === 'agent-changed' ? fail('start-failed', entered.error.message, entered.error.hint) : this.unreachable(entered.error)
+    }
     return this.takeUp(name, false)
   }
 
@@ -218,12 +230,10 @@ export class RemoteHost implements Host {
     const client = createClient<KeeperContract>(() => {
       const reached = this.options.enter()
       this.reached = reached
-      return reached.then((entered) => {
-        this.whyAway = entered.ok ? null : entered.error.message
-        return entered
-      })
+      return reached
     })
     this.client = client
+    this.route.follow(client)
     client.open('agents.watch', {}, (news) => this.receive(news))
     return client
   }
@@ -282,9 +292,10 @@ export class RemoteHost implements Host {
   }
 
   /** After a lost connection: who has ended meanwhile? */
-  private compare({ bootId, running, ended }: Extract<KeeperNews, { kind: 'here' }>): void {
+  private compare({ bootId, running, ended, checksPrograms }: Extract<KeeperNews, { kind: 'here' }>): void {
     const wasRestarted = this.bootId !== null && this.bootId !== bootId
     this.bootId = bootId
+    this.checksPrograms = checksPrograms === true
     this.running = new Map(running.slice(0, AGENTS_MAX).map(({ name, pid }) => [name, pid]))
     this.endedBefore = ended
     for (const [name, agent] of [...this.agents]) {

@@ -1,17 +1,18 @@
 /** What `ssh` writes on its way to a host (LogLevel DEBUG1), as steps and reasons. A server's words may be among it: they are shown, and decide nothing about keys. */
 import { ok, type Failure } from '../../../../core/base'
-import type { ReachCode } from '../../../../contract/reach'
+import type { ReachCode, RouteBreak } from '../../../../contract/reach'
 import { stepOf, type Step } from '../../connection'
 import { acceptedKey, changedKey, knownKey, placeOf, revokedKey, unknownKey } from '../../trust'
 import type { HostSettings } from '../../settings'
 import { agreedOn, weakAmong, type Agreed } from '../algorithms'
-import { broken, loginRejected, noCommonAlgorithm, noSsh, partlyIn } from '../failures'
+import { broken, loginRejected, noCommonAlgorithm, noSsh, notSigned, partlyIn } from '../failures'
 
 const SAID_CHARACTERS_MAX = 4_000
 const SHOWN_CHARACTERS_MAX = 300
 
 export interface LogOptions {
   readonly settings: HostSettings
+  readonly jumps?: readonly HostSettings[]
   /** Returns the host on the way that `ssh` calls so. */
   readonly find: (known: string) => HostSettings | undefined
   readonly tell: (step: Step) => void
@@ -36,7 +37,7 @@ export class Log {
   private shownKey = ''
   private knownAt = ''
   private attempt: string | null = null
-  private readonly attempts = { accepted: [] as string[], rejected: [] as string[] }
+  private readonly attempts = { accepted: [] as string[], rejected: [] as string[], unusable: [] as string[] }
 
   constructor(options: LogOptions) {
     this.options = options
@@ -64,7 +65,8 @@ export class Log {
     [/^debug1: Offering public key: (.+) (\S+) SHA256:/, (file, type) => (this.attempt = `key ${file}${type.endsWith('-CERT') ? ' and its certificate' : ''}`)],
     [/^debug1: Next authentication method: (?!publickey)(\S+)/, (method) => (this.attempt = method === 'keyboard-interactive' ? 'questions of the server' : method)],
     [/^no such identity: (.+): No such file/, (file) => this.options.tell({ step: 'login', ok: false, code: null, text: `${file} does not exist.`, hint: null })],
-    [/^Load key "(.+)": (.+)/, (file, why) => this.options.tell({ step: 'login', ok: false, code: null, text: `${file} was not used: ${why.trim()}.`, hint: null })],
+    [/^Load key "(.+)": (.+)/, (file, why) => this.unusable(`${file} was not used: ${why.trim()}.`)],
+    [/^sign_and_send_pubkey: signing failed.*: (.+)/, (why) => this.unusable(notSigned(this.attempt ?? 'key', why.trim()))],
     [/^Authenticated using "\S+" with partial success/, () => {
       if (this.attempt === null) return
       this.attempts.accepted.push(this.attempt)
@@ -118,6 +120,12 @@ export class Log {
     if (this.stage === 'connection') this.done('connection', `${address} port ${port} answered the system's ssh.`, 'greeting')
   }
 
+  private unusable(why: string): void {
+    this.attempts.unusable.push(why)
+    this.attempt = null
+    this.options.tell({ step: 'login', ok: false, code: null, text: why, hint: null })
+  }
+
   private rejected(): void {
     if (this.attempt === null) return
     this.attempts.rejected.push(this.attempt)
@@ -142,10 +150,20 @@ export class Log {
     if (has(/Host key verification failed|HAS CHANGED!/)) return this.wrongKey()
     if (has(/Permission denied \(|authentication failures|No supported authentication/)) return this.noLogin
     if (has(/no matching .* found/i)) return noCommonAlgorithm(settings, why)
+    const jump = this.unreachedJump(why)
+    if (jump !== null) return jump
     if (has(/Could not resolve hostname/)) return { code: 'host-not-found', message: `${settings.name} was not found: ${why}.`, hint: 'Check the spelling of HostName in your SSH configuration, and your name server.' }
     if (has(/configuration option|Bad owner/)) return { code: 'ssh-failed', message: `ssh did not take your configuration: ${why}.`, hint: `Correct it until \`ssh ${settings.name}\` works.` }
     if (this.stage === 'greeting') return noSsh(settings, why)
     return this.stage === 'connection' ? { code: 'not-reached', message: `${settings.name} was not reached: ${why}.`, hint: `Check that it runs, and that \`ssh ${settings.name}\` works.` } : broken(settings, why)
+  }
+
+  /** Null unless `ssh` names a jump host that it could not connect to. */
+  private unreachedJump(why: string): RouteBreak | null {
+    const jump = this.options.jumps?.find(({ address, port }) => [`connect to host ${address} port ${port}:`, `resolve hostname ${address}:`].some((text) => this.said.includes(text)))
+    if (jump === undefined) return null
+    const code = this.said.includes('resolve hostname') ? 'host-not-found' : 'not-reached'
+    return { host: jump.name, code, message: `${jump.name} was not reached: ${why}.`, hint: `Check that it runs, and that \`ssh ${jump.name}\` works.` }
   }
 
   /** The host may be any on the way. Of jump hosts only the warnings are heard. */

@@ -104,7 +104,7 @@ class Master {
     this.settle = settle
     this.socket = path.join(folder, SOCKET)
     this.finder = new QuestionFinder(mark)
-    this.log = new Log({ settings: options.settings, find: (known) => this.find(known), tell: options.tell })
+    this.log = new Log({ settings: options.settings, jumps: options.jumps, find: (known) => this.find(known), tell: options.tell })
     writeFileSync(ask, ASK_SCRIPT, { mode: 0o700 })
     this.process = spawn('/bin/sh', ['-c', GUARDED, folder, ...masterArguments(options, host, this.socket)], {
       detached: true, stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
@@ -198,10 +198,19 @@ class Master {
       transport: 'ssh',
       run: (script) => this.run(script),
       dial: (to) => this.dial(to),
-      check: async () => void ((await isSilent((to) => this.dial(to))) && this.end(silent(this.options.settings))),
+      ping: () => this.ping(),
+      check: async () => void ((await isSilent(this.ping())) && this.end(silent(this.options.settings))),
       onClose: (listener) => this.ending.on(listener),
       close: () => this.end(ended(this.options.settings)),
     }
+  }
+
+  /** `ssh` sends no keepalive on request. So the host is asked to connect to its own discard port, and a refusal is a reply too. */
+  private async ping(): Promise<boolean> {
+    if (this.ending.why !== null) return false
+    const opened = await openChannel(this.socket, ['-W', '127.0.0.1:9', '--', this.options.settings.address])
+    if (opened.ok) opened.value.stream.destroy()
+    return opened.ok || opened.error.message.includes('refused by peer')
   }
 
   private async channel(flags: readonly string[], command: readonly string[] = []): Promise<Result<RemoteProcess, ReachCode>> {
