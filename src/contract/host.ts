@@ -25,6 +25,8 @@ export type FromHost =
   | { readonly kind: 'sealed'; readonly id: number; readonly sealed: string | null }
   | { readonly kind: 'unsealed'; readonly id: number; readonly text: string | null }
   | { readonly kind: 'consent'; readonly id: number; readonly isGiven: boolean }
+  /** The system refused to show this notification. */
+  | { readonly kind: 'not-shown'; readonly title: string; readonly body: string }
   | { readonly kind: 'stop' }
 
 /**

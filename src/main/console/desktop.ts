@@ -34,6 +34,7 @@ const fromHostSchema = v.variant('kind', [
   v.object({ kind: v.literal('sealed'), id, sealed: v.nullable(v.string()) }),
   v.object({ kind: v.literal('unsealed'), id, text: v.nullable(v.string()) }),
   v.object({ kind: v.literal('consent'), id, isGiven: v.boolean() }),
+  v.object({ kind: v.literal('not-shown'), title: v.string(), body: v.string() }),
   v.object({ kind: v.literal('stop') }),
 ])
 

@@ -66,6 +66,9 @@ function main(): void {
       void service.then(() => desktop.post({ kind: 'ready' }))
     } else if (message.kind === 'client' && port) {
       void service?.then((console) => console.connect(portChannel(port)))
+    } else if (message.kind === 'not-shown') {
+      const { title, body } = message
+      void service?.then(({ notices }) => notices.raise('notification-failed', 'warning', 'notice.notification-failed', { title, body }))
     } else if (message.kind === 'stop') {
       void Promise.resolve(service).then((console) => console?.stop()).then(() => {
         desktop.post({ kind: 'stopped' })

@@ -1,7 +1,5 @@
 /** The desktop app once Electron is ready: the window first, then the service that it shows. */
-import { once } from 'node:events'
 import path from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { app, dialog, nativeTheme, session } from 'electron'
 import type { BrowserWindow } from 'electron'
 import { nativeBinding } from '../installed'
@@ -9,16 +7,14 @@ import { bindDesktop } from './ipc'
 import { desktopCalls } from './calls'
 import { ConsoleProcess } from './console-process'
 import type { ErrorLog } from './error-log'
+import { firstPaint } from './first-paint'
 import { bringToFront, openWindow, preloadScript, showIn } from './main-window'
 import { setMenu } from './menu'
-import { notify } from './notifications'
+import { notify, type Notice } from './notifications'
 import { serveApp } from './scheme'
 import { reportStart } from './start-report'
 import { WindowStateFile } from './window-state'
 import { wordsFor } from './words'
-
-/** A page that does not paint holds the service back for at most this long. */
-const PAINT_WAIT_MS_MAX = 3_000
 
 export interface DesktopSettings {
   /** The folder `out` of the build. */
@@ -46,7 +42,7 @@ export class Desktop {
         configuration: { kind: 'configure', dataDirectory: settings.dataDirectory, version: app.getVersion(), locale: app.getLocale(), nativeBinding: nativeBinding(), firstCluster: settings.firstCluster },
       },
       {
-        notify: (notice) => notify(notice, () => this.show(notice.clusterId, notice.incidentId), settings.log),
+        notify: (notice) => this.#notify(notice),
         badge: ({ firing }) => void app.setBadgeCount(firing),
         theme: (theme) => this.#setTheme(theme),
         mayRun: (line) => this.#mayRun(line),
@@ -61,7 +57,7 @@ export class Desktop {
     serveApp(session.defaultSession, path.join(this.#settings.out, 'renderer'))
     bindDesktop(desktopCalls(this.#settings.log), (contents) => this.#console.connect(contents), this.#settings.log)
     const window = this.#open()
-    void Promise.race([once(window, 'ready-to-show'), sleep(PAINT_WAIT_MS_MAX)]).then(() => this.#console.start())
+    void firstPaint(window).then(() => this.#console.start())
     if (app.commandLine.hasSwitch('report-start')) void reportStart(window.webContents)
     setMenu(this.#words)
   }
@@ -97,8 +93,15 @@ export class Desktop {
     this.#state.save()
   }
 
+  #notify(notice: Notice): void {
+    notify(notice, () => this.show(notice.clusterId, notice.incidentId), (error) => {
+      this.#settings.log.write('notification not shown', error)
+      this.#console.notShown(notice)
+    })
+  }
+
   #tellOfCrash(reloaded: boolean): void {
-    if (reloaded) notify({ kind: 'notify', title: 'Quorate', body: this.#words.pageCrashed, clusterId: null, critical: false }, () => this.show(), this.#settings.log)
+    if (reloaded) this.#notify({ kind: 'notify', title: 'Quorate', body: this.#words.pageCrashed, clusterId: null, critical: false })
     else void this.#ask(this.#words.pageGone, this.#words.consoleGoneDetail, () => this.#window?.webContents.reload())
   }
 

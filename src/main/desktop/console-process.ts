@@ -87,10 +87,10 @@ export class ConsoleProcess {
         agents.fork(message.id, message.name, (answer, port) => this.#post(child, answer, port))
         break
       case 'seal':
-        this.#post(child, { kind: 'sealed', id: message.id, sealed: seal(message.text, this.#log) })
+        void seal(message.text, this.#log).then((sealed) => this.#post(child, { kind: 'sealed', id: message.id, sealed }))
         break
       case 'unseal':
-        this.#post(child, { kind: 'unsealed', id: message.id, text: unseal(message.sealed, this.#log) })
+        void unseal(message.sealed, this.#log).then((text) => this.#post(child, { kind: 'unsealed', id: message.id, text }))
         break
       case 'may-run':
         void this.#events.mayRun(message.line).then((isGiven) => this.#post(child, { kind: 'consent', id: message.id, isGiven }))
@@ -133,6 +133,11 @@ export class ConsoleProcess {
     const { port1, port2 } = new MessageChannelMain()
     this.#post(this.#child, { kind: 'client' }, port1)
     contents.postMessage(DESKTOP_CHANNELS.port, null, [port2])
+  }
+
+  /** The system did not show a notification: the window gets a notice in its place. */
+  notShown({ title, body }: Extract<ToHost, { kind: 'notify' }>): void {
+    if (this.#child !== null) this.#post(this.#child, { kind: 'not-shown', title, body })
   }
 
   /** Asks it to stop its clusters, and ends it when it does not within the limit. */

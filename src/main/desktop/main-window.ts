@@ -4,6 +4,7 @@ import { BrowserWindow, nativeTheme, screen } from 'electron'
 import type { ErrorLog } from './error-log'
 import { DESKTOP_CHANNELS } from '../../contract/desktop-api'
 import { isPackaged } from '../installed'
+import { firstPaint } from './first-paint'
 import { APP_PAGE, isAppUrl } from './origin'
 import { RestartLimit } from './restart-limit'
 import { WINDOW_SIZE, visibleBounds } from './window-state'
@@ -83,7 +84,8 @@ export function openWindow(settings: WindowSettings): BrowserWindow {
       zoomFactor: ZOOM_STEP ** state.state.zoomLevel,
     },
   })
-  window.once('ready-to-show', () => {
+  void firstPaint(window).then(() => {
+    if (window.isDestroyed()) return
     if (state.state.maximized) window.maximize()
     window.show()
   })
