@@ -126,7 +126,11 @@ const REPLICATION: readonly Situation<MariadbCluster>[] = [{
   arrange: (cluster) => cluster.restart(3, '--skip-log-bin'), restore: (cluster) => cluster.restart(3),
   writes: 'accepted', canLose: 1, says: /log_bin=OFF/, alerts: [], passing: ['node-failed'],
 }, {
-  name: 'a chain', arrange: (cluster) => cluster.follow(3, 2),
+  name: 'a chain',
+  async arrange(cluster, watched) {
+    await cluster.follow(3, 2)
+    await watched.untilSeen('the chain', ({ moment }) => moment.observations.some(({ nodeId, groups }) => nodeId === '3' && groups[0]?.leaderId === '2'))
+  },
   writes: 'accepted', canLose: 2, alerts: [], fail: promoteNext,
 }, {
   name: 'a chain whose relay has no log_slave_updates',
@@ -164,7 +168,7 @@ const REPLICATION: readonly Situation<MariadbCluster>[] = [{
     await onEach([1, 2], (n) => cluster.sql(n, `SET GLOBAL auto_increment_increment = 2, auto_increment_offset = ${n}`))
     writers = [1, 2]
   },
-  writes: 'accepted', alerts: [],
+  writes: 'accepted', canLose: 1, says: /sources of one replica/, alerts: [],
 }]
 
 agreement('MariaDB with GTID replication', {
