@@ -1,6 +1,6 @@
 /** Incidents: one for each disturbance, with everything that followed from it. */
 import * as v from 'valibot'
-import type { Need, Sentence } from '../core/observe'
+import type { ClusterDerivation, Need, Sentence } from '../core/observe'
 import { call, stream } from './define'
 import { clusterId, timeMs } from './fields'
 
@@ -80,6 +80,10 @@ export interface Incident {
   readonly partOf?: string
 }
 
+/** Writes have stopped, and nobody meant them to: for want of a quorum, or because the leader refuses them. */
+export const hasOutage = ({ state, writes, isReadOnly }: Pick<ClusterDerivation, 'state' | 'writes' | 'isReadOnly'>): boolean =>
+  state === 'no-quorum' || (writes === 'refused' && isReadOnly !== true && (state === 'quorate' || state === 'at-risk'))
+
 /** The clusters for which an incident is shown. */
 export const clustersOf = ({ clusterId, dependents = [] }: Incident): string[] => [clusterId, ...dependents.map((each) => each.clusterId)]
 
@@ -95,12 +99,19 @@ export interface IncidentNotification {
 const NOTIFICATIONS_QUEUED_MAX = 32
 export const INCIDENTS_LISTED_MAX = 1_000
 
+export const REPORT_LANGUAGES = ['en', 'zh-CN'] as const
+export type ReportLanguage = (typeof REPORT_LANGUAGES)[number]
+const incidentId = v.pipe(v.string(), v.maxLength(256))
+
 export const incidentsContract = {
   /** Incidents that lasted at some time from `fromMs` to `toMs` (null: now), newest first. */
   'incidents.list': call<readonly Incident[]>()(
     v.object({ clusterId: v.nullable(clusterId), fromMs: timeMs, toMs: v.nullable(timeMs), limit: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(INCIDENTS_LISTED_MAX)) }),
     [],
   ),
+  'incidents.get': call<Incident>()(v.object({ incidentId }), []),
+  /** One self-contained file with summary, timeline, topology and charts. */
+  'incidents.report': call<{ readonly html: string }>()(v.object({ incidentId, language: v.picklist(REPORT_LANGUAGES) }), []),
   /** Of all clusters: first each open incident, then each one that begins, changes or ends. */
   'incidents.watch': stream<Incident>()(v.object({}), { policy: 'coalesce', itemsMax: INCIDENTS_LISTED_MAX }),
   /** Each notification from now on, for a browser to show. */

@@ -4,7 +4,7 @@ import type { ClusterInfo } from '../../contract/clusters'
 import type { AlertState, healthContract } from '../../contract/health'
 import type { historyContract, SeriesPoints, SeriesQuery } from '../../contract/history'
 import { HOSTS_HISTORY } from '../../contract/hosts'
-import type { Incident, IncidentNotification, incidentsContract } from '../../contract/incidents'
+import { clustersOf, type Incident, type IncidentNotification, type incidentsContract, type ReportLanguage } from '../../contract/incidents'
 import type { LoadSample } from '../../contract/load'
 import { isUnderWay } from '../../contract/operations'
 import type { silencesContract } from '../../contract/silences'
@@ -23,6 +23,7 @@ import type { Settled } from './live'
 import { inWords, notificationText } from './words'
 import type { ConsoleOptions } from './options'
 import { ENGINES } from './engines/table'
+import { reportOf, type RecordedCluster } from './report'
 import type { Notices } from './system'
 
 export interface RecorderOptions extends Pick<BackfillOptions, 'members' | 'thresholds'> {
@@ -81,6 +82,7 @@ export class Recorder {
     this.incidents = this.openIncidents()
     this.handlers = {
       ...historyHandlers(this.history), ...this.health.handlers, ...this.incidents.handlers,
+      'incidents.report': ({ incidentId, language }) => this.report(incidentId, language),
       'incidents.notifications': (_input, sink) => {
         this.browsers.add(sink)
         return ok(() => void this.browsers.delete(sink))
@@ -196,6 +198,27 @@ export class Recorder {
     this.receivers.close()
     this.backfill?.close()
     this.history?.close()
+  }
+
+  private report(incidentId: string, language: ReportLanguage): Result<{ html: string }, 'not-found'> {
+    const found = this.incidents.find(incidentId)
+    if (!found.ok) return found
+    const { version, nowMs } = this.given.options
+    const clusters = clustersOf(found.value).map((id) => this.recorded(id))
+    return ok({ html: reportOf({ incident: found.value, clusters, language, version, nowMs: nowMs(), say: (sentences) => notificationText(sentences, language) }) })
+  }
+
+  private recorded(id: string): RecordedCluster {
+    const { name = id, engine = '', kind } = this.describe(id) ?? {}
+    return {
+      id, name, engine, thresholds: this.given.thresholds(id),
+      metrics: ENGINES.find((each) => each.id === kind)?.metrics?.filter((each) => typeof each !== 'string') ?? [],
+      moment: (atMs) => {
+        const past = this.past(id, atMs)
+        return past.ok ? past.value : null
+      },
+      series: (metrics, span, pointsMax) => this.series({ clusterId: id, metrics: metrics as SeriesQuery['metrics'], nodeIds: null, ...span, pointsMax }),
+    }
   }
 
   private describe(clusterId: string): Pick<ClusterInfo, 'name' | 'kind' | 'engine'> | undefined {

@@ -11,7 +11,8 @@ import type { Finish } from '../fault-command'
 import type { Outcome } from '../outcome'
 import { parseSpan } from '../quantities'
 import { receiversCommand } from './receivers'
-import { localTime, onRecords, recordsCommand, table, type Records } from './records'
+import { localTime, onRecords, recordsCommand, table, wordsOfKey, type Records } from './records'
+import { publicIncident, showCommand } from './show'
 import { silenceCommands } from './silences'
 
 const PAGE_ROWS = 1_000
@@ -31,18 +32,13 @@ interface List {
 }
 type Read = (records: Records, fromMs: number) => Promise<Result<List>>
 
-const wordsOfKey = (key: string): string => inWords({ key, parameters: {} })
-
 const incidents: Read = async ({ client, clusterId, nameOf }, fromMs) => {
   const listed = await client.call('incidents.list', { clusterId, fromMs, toMs: null, limit: INCIDENTS_LISTED_MAX })
   if (!listed.ok) return listed
-  const entries = listed.value.map((incident) => ({
-    ...incident, cluster: nameOf(incident.clusterId), what: incident.what.map(inWords).join(' '), likelyCause: wordsOfKey(incident.likelyCause), advice: wordsOfKey(incident.advice),
-    parts: incident.parts.map((part) => ({ ...part, sentence: inWords(part.sentence) })),
-  }))
-  const rows = entries.map(({ sinceMs, untilMs, isSilenced, cluster, what }) =>
-    [localTime(sinceMs), cluster ?? '', untilMs !== null ? durationInWords(untilMs - sinceMs) : isSilenced ? 'open, silenced' : 'open', what])
-  return ok({ headings: ['SINCE', 'CLUSTER', 'LASTED', 'WHAT'], rows, entries, truncated: entries.length === INCIDENTS_LISTED_MAX })
+  const entries = listed.value.map((incident) => publicIncident(incident, nameOf))
+  const rows = entries.map(({ id, sinceMs, untilMs, isSilenced, cluster, what }) =>
+    [localTime(sinceMs), cluster ?? '', untilMs !== null ? durationInWords(untilMs - sinceMs) : isSilenced ? 'open, silenced' : 'open', id, what])
+  return ok({ headings: ['SINCE', 'CLUSTER', 'LASTED', 'ID', 'WHAT'], rows, entries, truncated: entries.length === INCIDENTS_LISTED_MAX })
 }
 
 function publicAlert(alert: AlertState, cluster: string | null) {
@@ -103,5 +99,6 @@ Examples:
 ${EXIT_CODES_HELP}`)
   const ofAlerts = command('alerts', 'list alerts; silence them, or send them to webhooks and commands', alerts)
   for (const each of [...silenceCommands(dataDirectory, finish), receiversCommand(dataDirectory, finish)]) ofAlerts.addCommand(each)
-  return [command('incidents', 'list disturbances: what happened, and what it cost', incidents), ofAlerts, command('events', 'list elections, failures, faults and changes', events)]
+  const ofIncidents = command('incidents', 'list disturbances: what happened, and what it cost', incidents).addCommand(showCommand(dataDirectory, finish))
+  return [ofIncidents, ofAlerts, command('events', 'list elections, failures, faults and changes', events)]
 }

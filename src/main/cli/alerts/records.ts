@@ -74,8 +74,10 @@ export async function onRecords(command: Command, cluster: string | undefined, w
   }
 }
 
+export const wordsOfKey = (key: string): string => inWords({ key, parameters: {} })
+
 /** A line break in a member's words could pass for another row. */
-const oneLine = (text: string): string => printable(text.replace(/\s+/g, ' '))
+export const oneLine = (text: string): string => printable(text.replace(/\s+/g, ' '))
 
 export const said = (text: string, document: object): Result<Outcome, never> => ok(printed(oneLine(text), EXIT.ok, document))
 

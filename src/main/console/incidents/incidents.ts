@@ -3,7 +3,7 @@ import * as v from 'valibot'
 import type { InputOf } from '../../../contract/define'
 import { clustersOf, type Incident, type incidentsContract } from '../../../contract/incidents'
 import type { LoadSample } from '../../../contract/load'
-import { ok } from '../../../core/base'
+import { fail, ok, type Result } from '../../../core/base'
 import type { Sentence } from '../../../core/observe'
 import type { Handlers } from '../../../wire/handlers'
 import type { Holder } from './belonging'
@@ -73,6 +73,7 @@ export class Incidents {
 
   readonly handlers = {
     'incidents.list': (query) => ok(inOneMessage(this.list(query))),
+    'incidents.get': ({ incidentId }) => this.find(incidentId),
     'incidents.watch': (_input, sink) => {
       const push = (incident: Incident): void => sink.push(incident, incident.id)
       for (const kept of new Set(this.open().map((each) => this.owners.get(each) ?? each))) push(cardOf(kept))
@@ -91,11 +92,11 @@ export class Incidents {
       .sort((one, other) => other.sinceMs - one.sinceMs).slice(0, limit)
   }
 
-  /** Null if there is none of this id. */
-  find(id: string): Incident | null {
-    const kept = this.remembered().findLast((each) => each.id === id) ?? this.stored(id)
-    if (kept === undefined) return null
-    return kept.partOf === undefined ? cardOf(kept) : (this.find(kept.partOf) ?? cardOf(alone(kept)))
+  find(id: string): Result<Incident, 'not-found'> {
+    const byId = (wanted?: string): Case | undefined => this.remembered().findLast((each) => each.id === wanted) ?? this.stored(wanted ?? '')
+    const kept = byId(id)
+    if (kept === undefined) return fail('not-found', 'There is no incident with this id.', '`quorate incidents` lists them. Old ones leave with the history.')
+    return ok(cardOf(byId(kept.partOf) ?? alone(kept)))
   }
 
   observe(scene: Scene): void {

@@ -3,12 +3,13 @@
 import { computed, nextTick, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { BellOff, Check, ChevronRight, Clock3 } from 'lucide-vue-next'
+import { BellOff, Check, ChevronRight, Clock3, FileDown } from 'lucide-vue-next'
 import type { AlertState } from '../../../../contract/health'
 import type { Incident, IncidentPart } from '../../../../contract/incidents'
 import { CONSOLE } from '../../../../core/observe'
+import { saveFile } from '../../bridge/desktop'
 import { Badge, Button, CopyButton, TextInput } from '../../ui'
-import { useConsole, useFormat, useSentence, useTime, useToasts } from '../index'
+import { useAlerts, useClusters, useConsole, useFormat, useSentence, useTime, useToasts } from '../index'
 import IncidentMark from './IncidentMark.vue'
 import IncidentParts from './IncidentParts.vue'
 import { isNewPrimary, partsLeftOut, standingOf, visibleAtMs } from './model'
@@ -18,7 +19,7 @@ import { useIncidentWords } from './useIncidentWords'
 const props = defineProps<{ incident: Incident; alerts: readonly AlertState[]; nameOf: (nodeId: string) => string; brief?: boolean; leading?: boolean }>()
 const emit = defineEmits<{ silence: []; refill: [nodeId: string] }>()
 const STEPS_MAX = 4
-const { t } = useI18n()
+const { t, locale } = useI18n()
 const router = useRouter()
 const client = useConsole()
 const time = useTime()
@@ -26,9 +27,13 @@ const toasts = useToasts()
 const say = useSentence()
 const format = useFormat()
 const words = useIncidentWords()
+const clusters = useClusters()
+const live = useAlerts()
 
 const standing = computed(() => standingOf(props.incident, time.viewMs))
-const own = computed(() => (standing.value === 'over' ? [] : props.alerts.filter(({ id }) => props.incident.alertIds.includes(id))))
+/** An incident of a stack has alerts of several clusters. */
+const known = computed(() => (props.incident.dependents && time.isLive ? (live.active ?? []) : props.alerts))
+const own = computed(() => (standing.value === 'over' ? [] : known.value.filter(({ id }) => props.incident.alertIds.includes(id))))
 const unseen = computed(() => own.value.filter(({ acknowledged }) => acknowledged === null))
 const seen = computed(() => own.value.flatMap(({ acknowledged }) => acknowledged ?? []).sort((one, other) => other.atMs - one.atMs)[0])
 const silentUntilMs = computed(() => Math.min(...own.value.map(({ silencedUntilMs }) => silencedUntilMs ?? Infinity)))
@@ -41,15 +46,29 @@ const hasPrimary = computed(() => props.incident.parts.some(({ sentence }) => is
 const counted = computed(() => (['alert', 'election', 'link'] as const).filter((kind) => props.incident.counts[kind] > 0).map((kind) => t(`incidents.counts.${kind === 'election' && hasPrimary.value ? 'primary' : kind}`, props.incident.counts[kind])))
 function noteOf({ alertId, atMs }: IncidentPart): string {
   if (alertId === undefined || atMs > (time.viewMs ?? Infinity)) return ''
-  const alert = props.alerts.find(({ id }) => id === alertId)
-  if (!alert) return t('incidents.alert.resolved')
-  const names = alert.by.map((id) => (id === CONSOLE ? t('incidents.console') : props.nameOf(id))).join(t('incidents.comma'))
+  const alert = known.value.find(({ id }) => id === alertId)
+  if (!alert) return props.incident.dependents && !time.isLive ? '' : t('incidents.alert.resolved')
+  const names = (props.alerts.some(({ id }) => id === alertId) ? alert.by : []).map((id) => (id === CONSOLE ? t('incidents.console') : props.nameOf(id))).join(t('incidents.comma'))
   return [names && !props.brief && t('incidents.by', { names }), t(alert.silencedUntilMs === null ? 'incidents.alert.firing' : 'incidents.alert.silenced')].filter(Boolean).join(' · ')
 }
 
-function open(atMs: number): void {
-  void router.push({ name: 'topology', params: { clusterId: props.incident.clusterId } })
+const clusterOf = ({ clusterId = props.incident.clusterId }: IncidentPart): string => (props.incident.dependents && clusters.byId(clusterId)?.name) ?? ''
+
+function open(atMs: number, clusterId = props.incident.clusterId): void {
+  void router.push({ name: 'topology', params: { clusterId } })
   time.goTo(Math.min(atMs, Date.now() - 1))
+}
+
+/** The card of a lone alert is made in the window, so the console has no report of it. */
+const isRecorded = computed(() => !props.incident.alertIds.includes(props.incident.id))
+const isSaving = ref(false)
+async function saveReport(): Promise<void> {
+  isSaving.value = true
+  const report = await client.call('incidents.report', { incidentId: props.incident.id, language: locale.value === 'zh-CN' ? 'zh-CN' : 'en' })
+  const saved = report.ok ? await saveFile(`incident-${props.incident.id}.html`, report.value.html) : report
+  isSaving.value = false
+  if (!saved.ok) toasts.fail(t('page.saveFailed'), saved.error)
+  else if (saved.value.path !== null) toasts.show(t('incidents.saved'), saved.value.path)
 }
 
 const card = useTemplateRef<HTMLElement>('card')
@@ -90,6 +109,7 @@ async function acknowledge(): Promise<void> {
       <div class="tools">
         <Button size="s" :variant="leading ? 'primary' : 'default'" @press="open(visibleAtMs(incident))"><template #icon><Clock3 :size="13" aria-hidden="true" /></template>{{ t('incidents.openMoment') }}</Button>
         <CopyButton :text="() => words.report(incident)" :label="t('incidents.copy')" />
+        <Button v-if="isRecorded && !brief" size="s" :busy="isSaving" @press="saveReport"><template #icon><FileDown :size="13" aria-hidden="true" /></template>{{ t('incidents.save') }}</Button>
         <template v-if="time.isLive && standing !== 'over'">
           <Button v-if="standing !== 'silenced'" size="s" @press="emit('silence')"><template #icon><BellOff :size="13" aria-hidden="true" /></template>{{ t('incidents.silence') }}</Button>
           <Button v-if="!brief && unseen.length > 0 && note === null" size="s" @press="write('')">{{ t('incidents.acknowledge') }}</Button>
@@ -102,13 +122,13 @@ async function acknowledge(): Promise<void> {
         <Button variant="quiet" @press="write(null)">{{ t('page.cancel') }}</Button>
       </form>
     </div>
-    <IncidentParts v-if="brief && steps.length > 0" class="section steps" :parts="steps" :view-ms="time.viewMs" @open="open" />
+    <IncidentParts v-if="brief && steps.length > 0" class="section steps" :parts="steps" :view-ms="time.viewMs" :cluster-of="clusterOf" @open="open" />
     <div v-if="incident.parts.length > (brief ? steps.length : 0)" class="section">
       <button type="button" class="fold" :aria-expanded="isUnfolded" @click="wantsUnfolded = !isUnfolded">
         <ChevronRight :size="13" aria-hidden="true" />{{ counted.length > 0 ? t('incidents.parts', { list: counted.join(t('incidents.comma')) }) : t('incidents.course') }}
       </button>
       <template v-if="isUnfolded">
-        <IncidentParts :parts="incident.parts" :view-ms="time.viewMs" :note-of="noteOf" @open="open" />
+        <IncidentParts :parts="incident.parts" :view-ms="time.viewMs" :cluster-of="clusterOf" :note-of="noteOf" @open="open" />
         <p v-if="partsLeftOut(incident) > 0" class="left-out faint">{{ t('incidents.leftOut', { count: partsLeftOut(incident) }) }}</p>
       </template>
     </div>

@@ -3,7 +3,7 @@ export default {
     title: 'Incidents', unavailable: 'Incidents cannot be read', views: { open: 'Open', past: 'Past', silences: 'Silences', rules: 'Rules' },
     standing: { 'needs-you': 'Needs you', watch: 'Watch', silenced: 'Silenced', over: 'Over' },
     openFor: 'open for {span}', openThen: 'open at the moment shown', overAt: 'over at {when} · lasted {span}', seen: 'seen {when}', silentUntil: 'silent until {when}',
-    cause: 'Likely cause', advice: 'What to do', openMoment: 'Open the moment', copy: 'Copy the report', silence: 'Silence…', newSilence: 'New silence…', plan: 'Plan maintenance…',
+    cause: 'Likely cause', advice: 'What to do', openMoment: 'Open the moment', copy: 'Copy the report', save: 'Save as HTML…', saved: 'The report was saved', silence: 'Silence…', newSilence: 'New silence…', plan: 'Plan maintenance…',
     acknowledge: 'Acknowledge', notAcknowledged: 'The incident was not acknowledged', note: 'Note', noteHint: 'A note for others (optional)',
     course: 'How it went', parts: 'Part of this: {list}', comma: ', ', leftOut: 'And {count} more, in the list of events.',
     counts: { alert: '{n} alert | {n} alerts', election: '{n} election | {n} elections', primary: '{n} change of the primary | {n} changes of the primary', link: '{n} link change | {n} link changes' },

@@ -6,7 +6,7 @@ export default {
     title: '事故', unavailable: '无法读取事故', views: { open: '进行中', past: '已结束', silences: '静默', rules: '规则' },
     standing: { 'needs-you': '需要处理', watch: '需要关注', silenced: '已静默', over: '已结束' },
     openFor: '已持续 {span}', openThen: '在所示时刻尚未结束', overAt: '{when} 结束 · 持续 {span}', seen: '{when} 已确认', silentUntil: '静默至 {when}',
-    cause: '可能原因', advice: '处理建议', openMoment: '查看那一刻', copy: '复制报告', silence: '静默…', newSilence: '新建静默…', plan: '计划维护…',
+    cause: '可能原因', advice: '处理建议', openMoment: '查看那一刻', copy: '复制报告', save: '保存为 HTML…', saved: '报告已保存', silence: '静默…', newSilence: '新建静默…', plan: '计划维护…',
     acknowledge: '确认', notAcknowledged: '未能确认此事故', note: '备注', noteHint: '留给他人的备注（可选）',
     course: '经过', parts: '包含：{list}', comma: '、', leftOut: '另有 {count} 条，见事件列表。',
     counts: { alert: '{n} 个告警', election: '{n} 次选举', primary: '{n} 次主节点更换', link: '{n} 次链路变化' },
