@@ -1,14 +1,17 @@
 import { isRinging, type AlertState } from '../../contract/health'
+import { hasOutage } from '../../contract/incidents'
 import type { ClusterDerivation } from '../../core/observe'
 import type { Badge } from './options'
 
 const WORST_FIRST = ['no-quorum', 'unknown', 'at-risk', 'quorate'] as const
 
+const stateOf = (derivation: ClusterDerivation | null) => (derivation === null ? 'unknown' : hasOutage(derivation) ? 'no-quorum' : derivation.state)
+
 /** What the tray shows of all clusters. A cluster that was stopped on purpose worries nobody; one that is starting is not known to work yet, and of a console that is behind nothing is known. */
 export function badgeOf(alerts: readonly AlertState[], clusters: readonly (ClusterDerivation | null)[]): Badge {
   const ringing = new Set(alerts.filter(isRinging).map(({ clusterId }) => clusterId))
   const firing = clusters.filter((each) => each?.need === 'needs-you' && ringing.has(each.clusterId)).length
-  const states = clusters.map((each) => each?.state ?? 'unknown')
+  const states = clusters.map(stateOf)
   const worst = WORST_FIRST.find((each) => states.some((state) => state === each || (each === 'unknown' && (state === 'starting' || state === 'behind'))))
   return { firing, worst: worst ?? 'unknown' }
 }
@@ -26,7 +29,8 @@ export class BadgeKeeper {
     this.tell = tell
   }
 
-  settled({ clusterId, state, need }: ClusterDerivation): void {
+  settled(derivation: ClusterDerivation): void {
+    const [{ clusterId, need }, state] = [derivation, stateOf(derivation)]
     if (this.standings.get(clusterId) === `${state} ${need}`) return
     this.standings.set(clusterId, `${state} ${need}`)
     this.renew()

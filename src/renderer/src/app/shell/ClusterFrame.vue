@@ -9,7 +9,7 @@ import GroupScope from '../../composables/groups/GroupScope.vue'
 import { kindOf } from '../../composables/groups/noun'
 import NeedMark from '../../composables/ranking/NeedMark.vue'
 import StateSentence from '../../composables/ranking/StateSentence.vue'
-import { Badge, Button, EmptyState, StaleBadge } from '../../ui'
+import { Badge, Button, EmptyState, Spinner, StaleBadge } from '../../ui'
 import { pagesOf } from '../cluster-pages'
 import ClusterMenu from './ClusterMenu.vue'
 import ErrorBoundary from './ErrorBoundary.vue'
@@ -28,9 +28,12 @@ const cluster = computed(() => clusters.byId(props.clusterId))
 const protocol = computed(() => PROTOCOL_NAMES.find((name) => PROTOCOLS[name].title === cluster.value?.engine))
 const status = computed(() => ranking.statusOf(props.clusterId))
 const { moment } = useClusterMoment(() => props.clusterId)
-const isSilenced = computed(() => status.value !== null && status.value.need !== 'well' && ranking.isSilenced(props.clusterId))
+const rank = computed(() => ranking.of(props.clusterId))
+const isSilenced = computed(() => rank.value?.isSilenced === true)
 /** Of a cluster that is stopped, starting or not known, the sentence says all. */
-const need = computed(() => (isSilenced.value ? 'silenced' : status.value && ['quorate', 'at-risk', 'no-quorum'].includes(status.value.state) ? status.value.need : null))
+const need = computed(() => (isSilenced.value ? 'silenced' : status.value && ['quorate', 'at-risk', 'no-quorum'].includes(status.value.state) ? rank.value?.need : null))
+/** The rank follows the sentence after two seconds. Until then its badge would contradict it. */
+const isRankBehind = computed(() => !isSilenced.value && rank.value?.need !== status.value?.need)
 const heardAtMs = computed(() => Math.max(0, ...(moment.value?.observations.map((observation) => observation.atMs) ?? [])))
 const stale = computed(() => heardAtMs.value > 0 && time.atMs - heardAtMs.value > STALE_AFTER_MS && status.value?.state !== 'stopped' && status.value?.state !== 'behind')
 const open = computed(() => incidents.countOf(props.clusterId))
@@ -63,8 +66,9 @@ const group = computed({
         <ClusterMenu :cluster="cluster" />
       </div>
       <p class="state" role="status" aria-live="polite" aria-atomic="true">
-        <NeedMark :need="status?.need ?? 'watch'" :state="status?.state ?? 'unknown'" :is-silenced="isSilenced" :size-px="16" />
-        <Badge v-if="need" class="need" :tone="TONES[need]">{{ t(`overview.needs.${need}`) }}</Badge>
+        <Spinner v-if="ranking.isLoading(clusterId)" />
+        <NeedMark v-else :class="{ behind: isRankBehind && need }" :need="rank?.need ?? 'watch'" :state="status?.state ?? 'unknown'" :is-silenced="isSilenced" :size-px="16" />
+        <Badge v-if="need" class="need" :class="{ behind: isRankBehind }" :tone="TONES[need]">{{ t(`overview.needs.${need}`) }}</Badge>
         <StateSentence :sentence="status?.sentence" />
       </p>
       <nav class="tabs" :aria-label="t('shell.tabs.label')">
@@ -96,6 +100,7 @@ h1 { min-width: 0; overflow-wrap: anywhere; }
 .state { display: flex; align-items: flex-start; gap: var(--space-2); min-height: 22px; margin-top: 2px; color: var(--text-1); font-size: var(--text-l); line-height: 1.4; font-variant-numeric: tabular-nums; }
 .state > :first-child { margin-top: 3px; }
 .need { flex: none; margin-top: 2px; }
+.behind { visibility: hidden; }
 .tabs { display: flex; gap: var(--space-1); margin: var(--space-2) 0 0 calc(-1 * var(--space-2)); overflow-x: auto; scrollbar-width: none; }
 .tab { display: inline-flex; align-items: center; gap: 6px; height: 34px; padding: 0 var(--space-2); border-bottom: 2px solid transparent; color: var(--text-2); font-weight: var(--weight-medium); white-space: nowrap; }
 .tab:hover { color: var(--text-1); text-decoration: none; }

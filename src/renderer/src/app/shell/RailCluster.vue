@@ -17,10 +17,11 @@ useSight(() => cluster.value.id, 'row')
 const status = computed(() => ranking.statusOf(cluster.value.id))
 const state = computed(() => status.value?.state ?? 'unknown')
 const sentence = computed(() => (status.value ? tell(status.value.sentence) : t('shell.header.waiting')))
-const standing = computed(() => (props.ranked.isSilenced ? 'silenced' : props.ranked.need))
+const standing = computed(() => (ranking.isLoading(cluster.value.id) ? 'loading' : props.ranked.isSilenced ? 'silenced' : props.ranked.need))
 const open = computed(() => incidents.countOf(cluster.value.id))
 const label = computed(() => [
-  `${cluster.value.name}: ${state.value === 'stopped' ? t('ui.states.stopped') : t(`overview.needs.${standing.value}`)}`, ...(open.value > 0 ? [t('overview.open', { n: open.value }, open.value)] : []),
+  `${cluster.value.name}: ${state.value === 'stopped' ? t('ui.states.stopped') : t(standing.value === 'loading' ? 'page.loading' : `overview.needs.${standing.value}`)}`,
+  ...(open.value > 0 ? [t('overview.open', { n: open.value }, open.value)] : []),
 ].join(', '))
 </script>
 
@@ -31,7 +32,7 @@ const label = computed(() => [
       :aria-current="current ? 'page' : undefined" draggable="false"
     >
       <span class="initials" :data-text="initials" aria-hidden="true" />
-      <NeedMark class="mark" :need="ranked.need" :state="state" :is-silenced="ranked.isSilenced" :size-px="15" />
+      <NeedMark v-if="standing !== 'loading'" class="mark" :need="ranked.need" :state="state" :is-silenced="ranked.isSilenced" :size-px="15" />
       <span v-if="open > 1" class="count" :data-text="open" aria-hidden="true" />
     </RouterLink>
     <template #content>

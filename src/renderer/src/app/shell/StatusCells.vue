@@ -13,6 +13,8 @@ const format = useFormat()
 const clusterCount = computed(() => clusters.list?.length ?? 0)
 const worst = computed(() => (['needs-you', 'watch'] as const).find((need) => ranking.countOf(need) > 0) ?? 'well')
 const count = computed(() => ranking.countOf(worst.value))
+/** That no cluster needs anybody is known only once all have arrived. */
+const isLoading = computed(() => worst.value === 'well' && (clusters.list?.some(({ id }) => ranking.isLoading(id)) ?? true))
 const database = computed(() => {
   const bytes = system.status?.databaseBytes
   return bytes === undefined || bytes === null ? t('shell.status.noHistory') : t('shell.status.database', { size: format.value.bytes(bytes) })
@@ -21,9 +23,9 @@ const database = computed(() => {
 
 <template>
   <div class="cells">
-    <RouterLink class="cell need" :class="worst" to="/">{{ t(`overview.status.${worst}`, { n: count }, count) }}</RouterLink>
-    <span class="cell minor">{{ t('shell.status.clusters', { n: clusterCount }, clusterCount) }}</span>
-    <span class="cell minor" :class="{ missing: system.status?.databaseBytes === null }">{{ database }}</span>
+    <RouterLink class="cell need" :class="worst" to="/">{{ isLoading ? t('page.loading') : t(`overview.status.${worst}`, { n: count }, count) }}</RouterLink>
+    <span v-if="clusters.list" class="cell minor">{{ t('shell.status.clusters', { n: clusterCount }, clusterCount) }}</span>
+    <span v-if="system.status" class="cell minor" :class="{ missing: system.status?.databaseBytes === null }">{{ database }}</span>
     <span v-if="connection.state !== 'connected'" class="cell firing" role="status">{{ t(`shell.connection.${connection.state}`) }}</span>
   </div>
 </template>

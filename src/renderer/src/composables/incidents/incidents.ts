@@ -1,5 +1,5 @@
 import { defineStore } from 'pinia'
-import { computed, shallowReactive, watch } from 'vue'
+import { computed, shallowReactive, shallowRef, watch } from 'vue'
 import { clustersOf, INCIDENTS_LISTED_MAX, type Incident } from '../../../../contract/incidents'
 import type { Failure } from '../../../../core/base'
 import { useClusters } from '../clusters/clusters'
@@ -20,6 +20,9 @@ export const useIncidents = defineStore('incidents', () => {
   const clusters = useClusters()
   const time = useTime()
   const byId = shallowReactive(new Map<string, Incident>())
+
+  /** False until the last week has been read once. */
+  const isRead = shallowRef(false)
 
   /** Over the limit, the past incidents that were read longest ago leave. */
   function keep(incident: Incident): void {
@@ -49,6 +52,7 @@ export const useIncidents = defineStore('incidents', () => {
     if (!isConnected) return
     const wereOpen = [...byId.values()].filter(({ untilMs }) => untilMs === null)
     await readWeek(null)
+    isRead.value = true
     for (const incident of wereOpen) if (byId.get(incident.id) === incident) byId.delete(incident.id)
   }, { immediate: true })
   /** The end of the hour that is shown, so that scrubbing reads once an hour. Null while live. */
@@ -67,5 +71,5 @@ export const useIncidents = defineStore('incidents', () => {
   const of = (clusterId: string): readonly Incident[] => byCluster.value.get(clusterId) ?? NONE
   /** How many incidents are open at the moment shown, and not silenced. */
   const countOf = (clusterId: string): number => of(clusterId).filter((incident) => !incident.isSilenced && isOpenAt(incident, time.viewMs)).length
-  return { all, of, countOf, read, horizonMs }
+  return { all, isRead, of, countOf, read, horizonMs }
 })

@@ -44,6 +44,8 @@ export function useClusterIncidents(clusterId: string) {
   const lists = computed(() => listsAt(store.of(clusterId), time.viewMs))
   return {
     isRead, alerts,
+    /** False until `alerts` have arrived. */
+    hasAlerts: computed(() => (time.isLive ? live.active : earlier.value.value) !== null),
     failure: computed(() => unread.value ?? (time.isLive ? null : earlier.failure.value)),
     open: computed(() => lists.value.open),
     past: computed(() => lists.value.past),

@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef, watch } from 'vue'
+import { hasOutage } from '../../../../contract/incidents'
 import { isInForce, quietUntilMs } from '../../../../contract/silences'
 import { diff } from '../../../../core/base'
 import type { ClusterDerivation, Need } from '../../../../core/observe'
@@ -13,22 +14,27 @@ import { useSteady } from '../moments/useSteady'
 import { useTime } from '../time/time'
 import { sectionOf, steady, worstFirst, type Rank, type Ranked, type SteadyRank } from './model'
 
-export type Status = Pick<ClusterDerivation, 'state' | 'need' | 'sentence'>
-const rankOf = (status: Status | null): Rank => ({ need: status?.need ?? 'watch', hasNoQuorum: status?.state === 'no-quorum', isStopped: status?.state === 'stopped' })
+export type Status = Pick<ClusterDerivation, 'state' | 'need' | 'sentence' | 'writes' | 'isReadOnly'>
+/** A cluster of which nothing has arrived by then is one to watch. */
+const LOADING_MS_MAX = 10_000
+const rankOf = (status: Status | null): Rank => ({ need: status?.need ?? 'watch', hasNoQuorum: status !== null && hasOutage(status), isStopped: status?.state === 'stopped' })
 
 /** All clusters at the moment of the time bar: worst first, then in the user's order. */
 export const useRanking = defineStore('ranking', () => {
   const [clusters, moments, time, alerts, silences, incidents] = [useClusters(), useMoments(), useTime(), useAlerts(), useSilences(), useIncidents()]
   const firing = computed(() => Map.groupBy((time.isLive ? (alerts.active ?? []) : []).filter(({ phase }) => phase === 'firing'), ({ clusterId }) => clusterId))
-  const open = computed(() => Map.groupBy(incidents.all.filter((each) => isOpenAt(each, time.viewMs)), ({ clusterId }) => clusterId))
+  const open = computed(() => new Map((clusters.list ?? []).flatMap(({ id }) => {
+    const own = incidents.of(id).filter((each) => isOpenAt(each, time.viewMs))
+    return own.length === 0 ? [] : [[id, own] as const]
+  })))
 
   /** What the members say, and what only their hosts know. A cluster with an open incident is not well. Null until something is known. */
   function statusOf(clusterId: string): Status | null {
     const found = moments.derivationOf(clusterId).value
     const ofHost = firing.value.get(clusterId)?.find(({ code }) => code.startsWith('host-'))
     if (found?.need !== 'well' || found.state !== 'quorate') return found
-    if (ofHost === undefined) return open.value.has(clusterId) ? { state: found.state, need: 'watch', sentence: found.sentence } : found
-    return { state: found.state, need: 'watch', sentence: { ...found.sentence, rest: (found.sentence.rest ?? []).toSpliced(1, 0, ofHost.sentence) } }
+    if (ofHost === undefined) return open.value.has(clusterId) ? { ...found, need: 'watch' } : found
+    return { ...found, need: 'watch', sentence: { ...found.sentence, rest: (found.sentence.rest ?? []).toSpliced(1, 0, ofHost.sentence) } }
   }
   function isSilenced(clusterId: string): boolean {
     const inForce = silences.of(clusterId).filter((each) => isInForce(each, time.atMs))
@@ -48,11 +54,14 @@ export const useRanking = defineStore('ranking', () => {
   }
 
   const ranks = shallowRef<ReadonlyMap<string, SteadyRank>>(new Map())
+  const listedAtMs = new Map<string, number>()
   // Once a second, not at each word of each member.
   watch([() => time.isLive, () => time.nowMs, () => clusters.list], ([isLive]) => {
     const next = new Map((clusters.list ?? []).flatMap(({ id }) => {
       const status = isLive ? statusOf(id) : null
-      return status === null ? [] : [[id, steady(ranks.value.get(id), rankOf(status), time.nowMs)] as const]
+      if (!listedAtMs.has(id)) listedAtMs.set(id, time.nowMs)
+      const isAwaited = status === null && (!isLive || time.nowMs - (listedAtMs.get(id) ?? 0) < LOADING_MS_MAX)
+      return isAwaited ? [] : [[id, steady(ranks.value.get(id), rankOf(status), time.nowMs)] as const]
     }))
     if (diff([...ranks.value], [...next]) !== undefined) ranks.value = next
   }, { immediate: true })
@@ -61,6 +70,9 @@ export const useRanking = defineStore('ranking', () => {
     const rank = time.isLive ? (ranks.value.get(cluster.id) ?? rankOf(statusOf(cluster.id))) : pastRank(cluster.id)
     return { ...rank, cluster, isSilenced: rank.need !== 'well' && isSilenced(cluster.id) }
   }).sort(worstFirst))
-  const countOf = (need: Need): number => ranked.value.filter((each) => sectionOf(each) === need).length
-  return { ranked, statusOf, isSilenced, countOf }
+  const byId = computed(() => new Map(ranked.value.map((each) => [each.cluster.id, each])))
+  /** Nothing has arrived of the cluster yet, so it has no need. */
+  const isLoading = (clusterId: string): boolean => time.isLive && !ranks.value.has(clusterId) && statusOf(clusterId) === null
+  const countOf = (need: Need): number => ranked.value.filter((each) => sectionOf(each) === need && !isLoading(each.cluster.id)).length
+  return { ranked, of: (clusterId: string): Ranked | undefined => byId.value.get(clusterId), statusOf, isLoading, countOf }
 })

@@ -9,7 +9,7 @@ import { Badge, Panel } from '../../ui'
 import { useRules } from './useRules'
 import { useRuleWords } from './useRuleWords'
 
-const props = defineProps<{ clusterId: string; alerts: readonly AlertState[] }>()
+const props = defineProps<{ clusterId: string; alerts: readonly AlertState[]; isLoading: boolean }>()
 const TONES = { firing: 'risk', pending: 'neutral', silenced: 'unknown' } as const
 const { t } = useI18n()
 const ruleWords = useRuleWords()
@@ -28,7 +28,7 @@ const off = computed(() => (rules.value ?? []).filter(({ enabled }) => !enabled)
         <span class="name" :title="ruleWords.hint(code)">{{ ruleWords.title(code) }}</span>
         <Badge v-for="[state, own] of byState" :key="state" :tone="state === 'firing' && own.some(({ severity }) => severity === 'critical') ? 'lost' : TONES[state]" :title="own.map(({ sentence }) => say(sentence)).join('\n')">{{ own.length }} {{ t(`incidents.alert.${state}`) }}</Badge>
       </p>
-      <p v-if="rows.length === 0" class="faint">{{ t('incidents.alert.none') }}</p>
+      <p v-if="rows.length === 0" class="faint">{{ t(isLoading ? 'page.loading' : 'incidents.alert.none') }}</p>
       <p v-if="off && time.isLive" class="faint">{{ t('incidents.alert.off', { names: off }) }}</p>
       <BrowserPermission />
     </div>

@@ -14,7 +14,7 @@ import { Button, EmptyState, Panel } from '../../ui'
 /** A new object for each choice, so that choosing a card again brings it into sight again. */
 const chosen = defineModel<{ readonly id: string } | null>('chosen', { required: true })
 const props = defineProps<{
-  clusterId: string; onlyPast: boolean; open: readonly Incident[]; lone: readonly Incident[]; past: readonly Incident[]; alerts: readonly AlertState[]; nameOf: (id: string) => string
+  clusterId: string; isRead: boolean; onlyPast: boolean; open: readonly Incident[]; lone: readonly Incident[]; past: readonly Incident[]; alerts: readonly AlertState[]; nameOf: (id: string) => string
 }>()
 const emit = defineEmits<{ silence: [incident: Incident]; refill: [nodeId: string] }>()
 const LINES = { earlier: 5, page: 50 } as const
@@ -55,7 +55,7 @@ watch(cards, async () => {
           <IncidentCard v-if="incident.id === chosen?.id" leading :incident="incident" :alerts="alerts" :name-of="nameOf" />
           <IncidentLine v-else :incident="incident" @choose="choose" />
         </li>
-        <li v-if="past.length === 0" class="end faint">{{ t('incidents.nonePast') }}</li>
+        <li v-if="past.length === 0" class="end faint">{{ t(isRead ? 'incidents.nonePast' : 'page.loading') }}</li>
         <li v-if="past.length > lines.length" class="end"><Button size="s" @press="linesMax += LINES.page">{{ t('incidents.more') }}</Button></li>
       </ul>
     </Panel>

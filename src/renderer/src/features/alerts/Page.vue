@@ -32,7 +32,7 @@ const incidents = useIncidents()
 const allSilences = useSilences()
 const derivation = useDerivation(() => props.clusterId)
 const sandbox = useSandbox(props.clusterId)
-const { open, past, lone, alerts, isRead, failure } = useClusterIncidents(props.clusterId)
+const { open, past, lone, alerts, hasAlerts, isRead, failure } = useClusterIncidents(props.clusterId)
 const info = computed(() => clusters.byId(props.clusterId))
 const asking = ref<Asking | null>(null)
 const nameOf = (id: string): string => derivation.value?.topology.nodes.find((node) => node.id === id)?.name ?? id
@@ -64,7 +64,9 @@ function close(): void {
   opener?.focus()
 }
 /** Where one rule is all of it, only that rule is offered: a silence for a certificate must not hide that its member dies. */
-function silence({ nodeIds, alertIds, cause }: Incident): void {
+function silence({ clusterId, nodeIds, alertIds, cause }: Incident): void {
+  // The members of a store are none of this cluster's.
+  if (clusterId !== props.clusterId) return write({})
   const codes = new Set(alerts.value.filter(({ id }) => alertIds.includes(id)).map(({ code }) => code))
   write({ members: nodeIds, rule: codes.size === 1 && codes.has(cause) ? cause : null })
 }
@@ -98,7 +100,7 @@ onScopeDispose(router.afterEach(({ query }) => follow(query)))
         <RuleTable v-if="view === 'rules'" :cluster-id="clusterId" />
         <SilenceList v-else-if="view === 'silences'" :cluster-id="clusterId" with-past />
         <Cards
-          v-else-if="isRead || open.length + lone.length > 0" :key="view" v-model:chosen="chosen" :cluster-id="clusterId" :only-past="view === 'past'" :open="open" :lone="lone" :past="past"
+          v-else-if="isRead || open.length + lone.length > 0" :key="view" v-model:chosen="chosen" :cluster-id="clusterId" :is-read="isRead" :only-past="view === 'past'" :open="open" :lone="lone" :past="past"
           :alerts="alerts" :name-of="nameOf" @silence="silence" @refill="asking = { kind: 'refill', nodeId: $event }"
         />
         <LoadingState v-else-if="!failure" />
@@ -108,7 +110,7 @@ onScopeDispose(router.afterEach(({ query }) => follow(query)))
         <Receivers v-if="view === 'rules'" :cluster-id="clusterId" />
         <template v-else>
           <SilenceList v-if="view !== 'silences'" :cluster-id="clusterId" />
-          <AlertsNow v-if="!form && isRead" :cluster-id="clusterId" :alerts="alerts" />
+          <AlertsNow v-if="!form && isRead" :cluster-id="clusterId" :alerts="alerts" :is-loading="!hasAlerts" />
           <ClusterGlance v-if="info && !form && !isSparse" class="glance" :cluster="info" :heading="t('incidents.drawing')" @open="router.push({ name: 'topology', params: { clusterId } })" />
         </template>
       </div>

@@ -39,7 +39,11 @@ const store = computed(() => derivation.value?.store)
 const deciders = computed(() => derivation.value?.configuration?.group)
 const isLeaderless = computed(() => store.value !== undefined || derivation.value?.rule === 'last-view')
 const changeWords = computed(() => (route.value || hasPrimary.value ? `route.${route.value ?? 'star'}.changes` : 'consensus.timeline.elections'))
-const timelineNote = computed(() => (isLeaderless.value ? t('leaderless.none') : t(changeWords.value, { count: changes.value }, changes.value)))
+const timelineNote = computed(() => {
+  if (isLeaderless.value) return t('leaderless.none')
+  if (recorded.failure.value) return ''
+  return recorded.pending.value || !derivation.value ? t('page.loading') : t(changeWords.value, { count: changes.value }, changes.value)
+})
 
 const scope = ref<Scope>('tail')
 const scale = computed(() => positionScale(derivation.value?.positions ?? [], scope.value))
@@ -62,7 +66,7 @@ const stateText = computed(() => (derivation.value ? say(derivation.value.senten
       <FailureNotice v-if="recorded.failure.value" :words="tellFailure(recorded.failure.value)" :title="t('consensus.timeline.unavailable')">
         <template #actions><Button size="s" @press="recorded.retry">{{ t('page.retry') }}</Button></template>
       </FailureNotice>
-      <LoadingState v-else-if="!recorded.timeline.value" :rows="3" />
+      <LoadingState v-else-if="!recorded.timeline.value || (!derivation && status === 'loading')" :rows="3" />
       <EpochTimelineView v-else :lanes="lanes" :route="route" :range="range" :moment-ms="time.viewMs" :pending="recorded.pending.value" @seek="time.goTo" />
     </Panel>
     <Panel :heading="t('consensus.matrix.heading')" :note="t('consensus.matrix.note')" flush>
