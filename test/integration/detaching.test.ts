@@ -1,4 +1,5 @@
-/** What stays of a cluster that is detached. */
+/** What stays of a cluster that is detached, and the report that can still be made of it. */
+import { readFileSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
 import { startRedis } from './engines/support/lone-redis'
 import { installed, PATIENCE_MS, Servers } from './engines/support/servers'
@@ -16,7 +17,7 @@ it.skipIf(!installed('redis-server', 'redis-server'))('history, incidents and ru
   const run = async (...words: string[]) => {
     const { code, stdout, stderr } = await runHere(...words, '--data', folder, '--json')
     expect(code, stdout + stderr).toBe(0)
-    return JSON.parse(stdout) as { cluster: { id: string }; history?: string; incidents: { cluster: string; untilMs: number | null; what: string }[] }
+    return JSON.parse(stdout) as { cluster: { id: string }; history?: string; incidents: { id: string; cluster: string; untilMs: number | null; what: string }[] }
   }
   const first = await startConsole(folder)
   const clusterId = (await run('cluster', 'attach', `redis://${replica},${primary}`, 'cache')).cluster.id
@@ -30,7 +31,13 @@ it.skipIf(!installed('redis-server', 'redis-server'))('history, incidents and ru
   expect(new Set(alerts.map(({ phase }) => phase))).toEqual(new Set(['resolved']))
   await first.service.stop()
   const ended = { cluster: 'cache', untilMs: expect.any(Number) as number, what: expect.stringContaining('Then the cluster was detached.') as string }
-  expect((await run('incidents', 'cache')).incidents).toContainEqual(expect.objectContaining(ended))
+  const { incidents } = await run('incidents', 'cache')
+  expect(incidents).toContainEqual(expect.objectContaining(ended))
+  const show = ['incidents', 'show', incidents[0]?.id ?? '']
+  expect(await run(...show, '--html', `${folder}/report.html`)).toMatchObject({ incident: { ...ended, lostWrites: [] }, file: `${folder}/report.html` })
+  expect(readFileSync(`${folder}/report.html`, 'utf8')).toMatch(/<title>cache: .*<svg/s)
+  expect(await runHere(...show, '--data', folder)).toMatchObject({ code: 0, stdout: expect.stringMatching(/Cluster +cache\nBegan/) as string })
+  expect(await runHere(...show, '--html', `${folder}/none/report.html`, '--data', folder)).toMatchObject({ code: 6, stderr: expect.stringContaining('ENOENT') as string })
 
   const { client } = await startConsole(folder)
   expect((await run('cluster', 'attach', `redis://${primary}`, 'sessions')).cluster.id).toBe(clusterId)
