@@ -14,7 +14,7 @@ test('the Replication page tells at which stage a standby is behind, and what sl
   try {
     const password = path.join(dataDirectory, 'password')
     writeFileSync(password, MONITOR.password, { mode: 0o600 })
-    await command(quorate, 'cluster', 'attach', `postgres://${cluster.endpoint('p1')}`, 'ledger', '--user', MONITOR.user, '--password-file', password)
+    await command(quorate, 'cluster', 'attach', `postgres://${cluster.target().endpoints.join()}`, 'ledger', '--user', MONITOR.user, '--password-file', password)
     await openCluster(page, 'ledger')
     await goTo(page, 'Replication')
     const members = page.getByRole('table', { name: 'How far each one is' })

@@ -1,6 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { isUnknown, positionLabel, type Measured, type Position } from '../../../src/core/observation'
-import { PostgresCluster, program } from './support/postgres'
+import { inWords } from '../../../src/main/console/words'
+import { value } from '../support/console'
+import { MONITOR, PostgresCluster, program } from './support/postgres'
 import { installed } from './support/servers'
 import { watch, type Seen } from './support/watched'
 
@@ -14,6 +16,10 @@ describe.skipIf(!installed('postgresql', program('postgres')))('PostgreSQL', () 
 
   test('a standby hangs, the primary dies, and the promoted standby no longer waits for anybody', async () => {
     const watched = await watch(cluster.target('p3'))
+    // p3 names its primary. Nobody names the port of p2, so it is only listed.
+    await watched.untilSeen('p2 as a candidate', ({ derivation }) => derivation.issues.some(({ code, sentence }) => code === 'postgres.unlisted' && inWords(sentence).includes(cluster.endpoint('p2'))))
+    expect(await cluster.sql('p2', `select count(*) from pg_stat_activity where usename = '${MONITOR.user}'`)).toBe('0')
+    value(await watched.client.call('engines.addEndpoint', { clusterId: watched.clusterId, endpoint: cluster.endpoint('p2') }))
     await watched.untilSaid(/^Writes go on\. p1 leads .*timeline 1.* 2 standbys follow; can lose 1\. Failover is manual\.$/)
     await watched.untilWell()
 
@@ -45,7 +51,8 @@ describe.skipIf(!installed('postgresql', program('postgres')))('PostgreSQL', () 
     await cluster.sql('p2', `select pg_create_physical_replication_slot('p3')`)
     await cluster.set('p3', { primary_conninfo: cluster.conninfo('p2') })
     await cluster.sql('p2', 'select pg_promote()')
-    await watched.untilSaid(/^Writes go on\. p2 leads .*timeline 2/)
+    const promoted = await watched.untilSaid(/^Writes go on\. p2 leads .*timeline 2/)
+    expect(await cluster.servers.run(['cat', 'p2/pg_wal/00000002.history'])).toContain(`1\t${lsn(saidBy(promoted, 'p2')?.forkedAt)}\t`)
     await watched.untilFiring('postgres.sync-lost')
     await watched.untilSeen('p3 in the new timeline', (seen) => seen.derivation.margin.agreeing === 2 && seen.derivation.matrix.rows.every(({ cells }) => cells[1]?.verdict !== 'behind'))
 

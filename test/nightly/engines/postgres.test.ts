@@ -6,8 +6,9 @@ import type { Target } from '../../../src/contract/engines'
 import { present } from '../../../src/core/base'
 import { isUnknown } from '../../../src/core/observation'
 import { engineOf, probe } from '../../../src/main/console/engines'
+import { openCanary } from '../../../src/main/console/engines/postgres'
 import { inWords } from '../../../src/main/console/words'
-import { MONITOR, PostgresCluster, program } from '../../integration/engines/support/postgres'
+import { CANARY, CREATE_CANARY, MONITOR, PostgresCluster, program } from '../../integration/engines/support/postgres'
 import { installed } from '../../integration/engines/support/servers'
 import { watch, type Seen, type Watched } from '../../integration/engines/support/watched'
 import { makeCertificates } from '../../integration/support/etcd-cluster'
@@ -31,9 +32,9 @@ async function refusal(target: Target): Promise<string> {
 
 const story = test.skipIf(!installed('postgresql openssl', program('postgres'), 'openssl'))
 
-story('standbys without names or slots are found on this machine and told apart, and a server is one member under two addresses and after a restart', async () => {
+story('standbys without names or slots are told apart, and a server is one member under two addresses and after a restart', async () => {
   const cluster = await started({ isPlain: true })
-  const watched = await watch({ ...cluster.target(), endpoints: [cluster.endpoint('p1'), `127.0.0.2:${cluster.port('p1')}`] })
+  const watched = await watch({ ...cluster.target(), endpoints: [...cluster.target().endpoints, `127.0.0.2:${cluster.port('p1')}`] })
   const { moment } = await watched.untilSaid(/2 standbys follow; can lose 2\. Failover is manual\.$/)
   await cluster.sql('p2', 'select pg_wal_replay_pause()')
   await cluster.sql('p1', WRITE)
@@ -52,7 +53,7 @@ story('standbys without names or slots are found on this machine and told apart,
 
 story('synchronous standbys hang, are cut off, and leave their slots behind', async () => {
   const cluster = await started()
-  const { stdout, code } = await run('observe', `postgres://${cluster.endpoint('p2')}`, '--user', MONITOR.user, '--password-file', cluster.servers.file('password', MONITOR.password), '--timeout', '20000')
+  const { stdout, code } = await run('observe', `postgres://${cluster.endpoint('p2')},${cluster.endpoint('p3')}`, '--user', MONITOR.user, '--password-file', cluster.servers.file('password', MONITOR.password), '--timeout', '20000')
   expect([code, stdout]).toEqual([0, expect.stringMatching(/p3 .* standby +p1 +timeline 1 +0\/[0-9A-F]+ .*each commit waits for it.*Slots/s)])
   const watched = await watch(cluster.target())
   await watched.untilSaid(/2 standbys follow/)
@@ -106,7 +107,7 @@ story('after a promotion the old primary goes on writing, and then cannot follow
 
 story('whatever keeps Quorate out is said, with what to do', async () => {
   const cluster = await started()
-  const target = cluster.target()
+  const target = cluster.target('p1')
   const as = (user: string): Target => ({ ...target, auth: { user, password: MONITOR.password } })
   const tls = (more: Partial<NonNullable<Target['tls']>>): Target => ({ ...target, tls: { ca: null, certificate: null, key: null, serverName: null, ...more } })
   const untilRefusal = (tried: Target, text: RegExp) => expect.poll(() => refusal(tried), { timeout: 60_000, interval: 200 }).toMatch(text)
@@ -133,6 +134,36 @@ story('whatever keeps Quorate out is said, with what to do', async () => {
   await untilRefusal({ ...tls({ verify: 'none' }), options: { cleartext: 'allow' } }, /^none$/)
   await untilRefusal(tls({ ca: files.ca }), /^none$/)
   await untilRefusal(tls({}), /^certificate-rejected/)
+  await untilRefusal(tls({ ca: 'system', verify: 'none' }), /^certificate-rejected/)
   await untilRefusal(tls({ ca: files.ca, serverName: 'other.test' }), /is for another name/)
   await untilRefusal(tls({ ca: files.ca, serverName: 'other.test', verify: 'ca' }), /^none$/)
+})
+
+story("the canary's write is confirmed, refused or blocked, and a missing grant or a standby is none of these", async () => {
+  const cluster = await started({ standbys: 1 })
+  await cluster.sql('p1', ...CREATE_CANARY)
+  async function opened(name: 'p1' | 'p2') {
+    const connection = await openCanary({ endpoint: cluster.endpoint(name) }, { tls: null, tunnel: null, auth: CANARY })
+    onTestFinished(() => { connection.close() })
+    return connection
+  }
+  const canary = await opened('p1')
+  expect([await canary.write(), await canary.write(), await cluster.sql('p1', 'select count(*) from quorate_canary')]).toEqual([null, null, '1'])
+  await cluster.untilTrue('p2', 'count(*) = 1 from quorate_canary')
+  await expect((await opened('p2')).write()).rejects.toThrow('is a standby')
+
+  await cluster.sql('p1', `alter role ${CANARY.user} set default_transaction_read_only = on`)
+  const readOnly = await opened('p1')
+  expect(await readOnly.write()).toMatch(/read-only transaction/)
+  await cluster.sql('p1', `alter role ${CANARY.user} reset all`)
+  expect(await readOnly.write()).toBeNull()
+
+  cluster.servers.pause('p2')
+  const blocked = canary.write()
+  await cluster.untilTrue('p1', `count(*) = 1 from pg_stat_activity where wait_event = 'SyncRep' and usename = '${CANARY.user}'`)
+  cluster.servers.resume('p2')
+  expect(await blocked).toBeNull()
+
+  await cluster.sql('p1', `revoke update on quorate_canary from ${CANARY.user}`)
+  await expect(canary.write()).rejects.toThrow('permission denied')
 })

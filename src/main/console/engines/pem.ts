@@ -66,6 +66,8 @@ function checkPair(certificate: X509Certificate, keyPem: string): PemResult<unde
 /** Reads and checks all parts. Null if the target has no TLS. */
 export async function loadTls(tls: Target['tls'], nowMs: number): Promise<PemResult<TlsMaterial | null>> {
   if (tls === null) return ok(null)
+  // As libpq's sslrootcert=system. Anybody can get a certificate from those authorities, so the name is always checked.
+  if (tls.ca === 'system') return loadTls({ ...tls, ca: null, verify: 'full' }, nowMs)
   if ((tls.certificate === null) !== (tls.key === null)) {
     const [given, missing] = tls.key === null ? ['certificate', 'key'] : ['key', 'certificate']
     return fail('bad-certificate', `A client ${given} was given without its ${missing}.`, 'Give both, or neither.')

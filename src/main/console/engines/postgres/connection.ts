@@ -75,6 +75,8 @@ const wantsCleartext = ({ endpoint }: Line): Trouble => trouble('auth-failed', '
   `Use scram-sha-256 in pg_hba.conf, or ${addressOf(POSTGRES, endpoint, true)}. To send it anyway, add cleartext=allow.`)
 
 export interface Connection {
+  /** The process ID that was announced at login. A pooler makes one up. */
+  readonly pid: unknown
   /** The rows of the last statement, each a list of its values. */
   query(text: string): Promise<readonly unknown[] | undefined>
   close(): void
@@ -105,6 +107,7 @@ export async function connectOn(line: Line): Promise<Connection> {
   })
   await client.connect()
   return {
+    pid: 'processID' in client ? client.processID : null,
     query: async (text) => {
       messages = 0
       return [await client.query({ text, rowMode: 'array' })].flat().at(-1)?.rows
@@ -123,6 +126,29 @@ function notAdmitted(line: Line, said: string): Trouble {
     ? { ...plainToTls(endpoint, POSTGRES), message: `${endpoint} expects TLS, or does not admit this user: ${said}.`, hint: `Attach it as ${addressOf(POSTGRES, endpoint, true)}, or add to pg_hba.conf: ${entry}` }
     : trouble('no-rights', 'auth-failed', 'auth', `${endpoint} does not admit this user: ${said}.`, `Add to pg_hba.conf: ${entry}`)
 }
+
+const noDatabase = (line: Line): Trouble => trouble('auth-failed', 'auth-failed', 'auth', `${line.endpoint} has no database ${databaseOf(line)}.`,
+  `Name any database that exists: ${addressOf(POSTGRES, `${line.endpoint}/NAME`, false)}`)
+
+/** A pooler's failure is no evidence on the server behind it. As with a timeout, the other members decide whether that is down. */
+export const poolerFailed = (endpoint: string, said: string): Trouble => trouble('unreachable', 'timeout', 'status',
+  `The server behind the pooler at ${endpoint} cannot be reached: ${said}.`, 'Check the pooler and its log, or give the port of the server itself.')
+
+/** PgBouncer gives all its errors the code of a protocol violation. */
+function fromPooler(line: Line, said: string): Trouble {
+  if (/authentication failed|no such user/.test(said)) return wrongPassword(line.endpoint, line.access.auth)
+  if (said.includes('no such database')) return noDatabase(line)
+  if (said.includes('SSL required')) return plainToTls(line.endpoint, POSTGRES)
+  if (said.includes('no more connections')) return noConnection(line.endpoint, said, 'max_client_conn')
+  const isServerAway = /cannot connect|server login|server conn crashed|_timeout|is disabled/.test(said)
+  return isServerAway ? poolerFailed(line.endpoint, said) : badAnswer(line.endpoint, POSTGRES, said)
+}
+
+const noConnection = (endpoint: string, said: string, setting: string): Trouble =>
+  trouble('unreachable', 'unknown', 'status', `${endpoint} has no connection to spare: ${said}.`, `End idle sessions, or raise ${setting}.`)
+
+/** It is starting up, recovering from a crash, or shutting down. */
+export const takesNoConnections = (error: unknown): error is Error => error instanceof pg.DatabaseError && error.code === '57P03'
 
 /** The server's own text of an error, bounded and without the password. */
 export function messageOf({ access: { auth } }: Line, { message }: Error): string {
@@ -144,12 +170,16 @@ export function refusalOf(line: Line, error: unknown): Trouble | null {
         ? noRights(endpoint, 'the right CONNECT', `GRANT CONNECT ON DATABASE ${quoted(databaseOf(line))} TO ${quoted(userOf(line))};`)
         : lacksMonitor(line)
     case '3D000':
-      return trouble('auth-failed', 'auth-failed', 'auth', `${endpoint} has no database ${databaseOf(line)}.`, `Name any database that exists: ${addressOf(POSTGRES, `${endpoint}/NAME`, false)}`)
+      return noDatabase(line)
+    case '08P01':
+      return fromPooler(line, said)
     case '57P01':
     case '57P03':
-      return trouble('unreachable', 'refused', 'status', `${endpoint} takes no connections now: ${said}.`, 'Wait until it has started. A standby needs hot_standby = on.')
+      return error.detail === 'Hot standby mode is disabled.'
+        ? trouble('unreachable', 'unknown', 'status', `${endpoint} is a standby that takes no connections.`, 'Set hot_standby = on to observe it.')
+        : trouble('unreachable', 'refused', 'status', `${endpoint} takes no connections now: ${said}.`, 'Wait until it has started, and read its log.')
     case '53300':
-      return trouble('unreachable', 'unknown', 'status', `${endpoint} has no connection to spare: ${said}.`, 'End idle sessions, or raise max_connections.')
+      return noConnection(endpoint, said, /for (role|database)/.test(said) ? 'the CONNECTION LIMIT' : 'max_connections')
     default:
       return badAnswer(endpoint, POSTGRES, said)
   }

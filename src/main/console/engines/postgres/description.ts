@@ -19,6 +19,6 @@ export const POSTGRES: Expected = {
   ],
   greeting: { send: ASK_FOR_TLS, pattern: /^[SN]$/ }, startsPlain: true, forgetsMembers: true, rules: RULES,
   metrics: METRICS, canaryTarget: CANARY_TABLE,
-  sharedRules: ['quorum-lost', 'no-leader', 'two-primaries', 'standby-astray', 'quorum-at-risk', 'clock-offset'],
+  sharedRules: ['quorum-lost', 'no-leader', 'two-primaries', 'standby-astray', 'cannot-take-over', 'quorum-at-risk', 'clock-offset'],
   atHand: () => import('./at-hand'),
 }

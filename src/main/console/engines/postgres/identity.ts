@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto'
 import { endpointAt, memberAt, type KnownMember } from '../membership'
 import { splitEndpoint } from '../transport'
 import { POSTGRES } from './description'
-import type { Sender, Status } from './questions'
+import { servesStandby, type Sender, type Status } from './questions'
 
 /** A standby's receiver connects within this time of its start. */
 const CONNECTS_WITHIN_MS = 10_000
@@ -22,16 +22,20 @@ type Notes = Readonly<Record<
   | 'clusterName' | 'application' // what it calls itself, and what it tells its primary
   | 'slot' | 'upstream' | 'receivesSinceMs' // of the stream that it receives
   | 'feeds' // streams that it sends to members which call it by an unknown address
+  | 'statusIntervalMs' | 'replay' // how often it replies when idle; 'paused' or 'delayed'
+  | 'standbyTimeline' | 'pooler' // the timeline that it last followed in this run; 'yes' if it answers through a pooler
   | 'syncNames' | 'syncEndedAtMs', // its last synchronous_standby_names that was not empty
   string>>
 
-export const noteOf = (member: KnownMember | undefined, name: keyof Notes): string => member?.notes?.[name] ?? ''
+/** `managedAs` is set by a cluster manager: the application_name that it gives the member. */
+export const noteOf = (member: KnownMember | undefined, name: keyof Notes | 'managedAs'): string => member?.notes?.[name] ?? ''
 
 /** One answer, and where it was heard. */
 export interface Heard {
   readonly endpoint: string
   readonly status: Status
   readonly known: readonly KnownMember[]
+  readonly isPooled?: boolean
 }
 
 export const digest = (...parts: readonly unknown[]): string => createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 16)
@@ -53,7 +57,7 @@ function settingsOf(conninfo: string): ReadonlyMap<string, string> {
 }
 
 /** Where Quorate finds what the server calls `host`. */
-const seenFrom = ({ endpoint }: Heard, host: string | null, port: number | string): string => endpointAt(host === null || isOwnHost(host) ? splitEndpoint(endpoint).host : host, port)
+export const seenFrom = ({ endpoint }: Heard, host: string | null, port: number | string): string => endpointAt(host === null || isOwnHost(host) ? splitEndpoint(endpoint).host : host, port)
 
 /** Where a standby gets its WAL now, or else where it is told to look for it. */
 export function upstreamsOf(heard: Heard): string[] {
@@ -65,9 +69,8 @@ export function upstreamsOf(heard: Heard): string[] {
   return (settings.get('hostaddr') ?? settings.get('host') ?? '').split(',').map((host, at) => seenFrom(heard, host, (ports[at] ?? ports[0]) || POSTGRES.defaultPort))
 }
 
-/** Where a standby may listen. Its connection does not show that. */
-export const guessesFor = (heard: Heard, { address }: Sender): string[] =>
-  [heard.status.port, splitEndpoint(heard.endpoint).port, POSTGRES.defaultPort].map((port) => seenFrom(heard, address, port))
+/** Behind a forwarded port, the server's own loopback is not the host that Quorate dials. */
+export const isForwarded = ({ endpoint, status }: Heard): boolean => splitEndpoint(endpoint).port !== status.port
 
 const runOf = ({ systemId, startedAt, port }: Status): string => digest(systemId, startedAt, port)
 
@@ -99,7 +102,8 @@ function evidenceIn(heard: Heard, id: string): readonly (readonly Evidence[])[] 
   const notElsewhere: Evidence = (_sender, member) => noteOf(member, 'upstream') !== '' && (memberAt(heard.known, noteOf(member, 'upstream'))?.id ?? id) === id
   const telling: Evidence = (sender) => sender.slot !== null || isTelling(sender.application)
   const apart: Evidence = ({ address }) => !isOwnHost(address) && address !== heard.status.address
-  return [[name, slot, host, start], [name, slot, host, apart, notElsewhere], [name, slot, start], [name, slot, telling, notElsewhere], [slot, host, start]]
+  const managed: Evidence = (sender, member) => sender.application !== '' && sender.application === noteOf(member, 'managedAs')
+  return [[managed], [name, slot, host, start], [name, slot, host, apart, notElsewhere], [name, slot, start], [name, slot, telling, notElsewhere], [slot, host, start]]
 }
 
 /** Which member each sender serves. `status.senders` come oldest first. */
@@ -108,7 +112,7 @@ export function membersServed(heard: Heard, id: string): ReadonlyMap<Sender, Kno
   const sinceMs = (member: KnownMember | undefined): number => Number(noteOf(member, 'receivesSinceMs'))
   const free = new Set(heard.known.filter((member) => member.id !== id).sort((one, other) => sinceMs(one) - sinceMs(other)))
   for (const evidence of evidenceIn(heard, id)) {
-    for (const sender of heard.status.senders.filter((each) => !each.isLogical && !served.has(each))) {
+    for (const sender of heard.status.senders.filter((each) => servesStandby(each) && !served.has(each))) {
       const fitting = [...free].filter((member) => evidence.every((holds) => holds(sender, member)))
       const member = fitting.find((each) => sinceMs(fitting.at(-1)) - sinceMs(each) <= TOGETHER_MS)
       if (member === undefined) continue
@@ -128,18 +132,24 @@ function syncNotes({ syncNames, nowMs }: Status, before: KnownMember | undefined
 /** The entry of the server that answered. Its name is one that no other member has, or else its address. */
 export function selfOf(heard: Heard, id: string, served: ReadonlyMap<Sender, KnownMember>): KnownMember {
   const { endpoint, status, known } = heard
-  const { clusterName, receiver, address, port } = status
+  const { clusterName, receiver, standby, address, port } = status
   const before = known.find((member) => member.id === id)
   const isCalledOtherwise = (member: KnownMember): boolean => memberAt(known, noteOf(member, 'upstream'))?.id !== id
   const notes: Notes = {
     run: runOf(status), clusterName, application: settingsOf(status.conninfo).get('application_name')?.slice(0, 63) || clusterName || NAMELESS,
     slot: receiver?.slot ?? '', upstream: receiver === null ? '' : (upstreamsOf(heard)[0] ?? '').slice(-300), receivesSinceMs: String(receiver?.sinceMs ?? ''),
     feeds: [...served.values()].filter(isCalledOtherwise).map((member) => streamOf(member.id, noteOf(member, 'receivesSinceMs'))).join(' ').slice(0, 2_000),
-    ...syncNotes(status, before),
+    statusIntervalMs: String(status.statusIntervalMs), replay: standby?.isPaused ? 'paused' : standby?.delayMs ? 'delayed' : '',
+    standbyTimeline: standby?.timeline.toString() ?? (noteOf(before, 'run') === runOf(status) ? noteOf(before, 'standbyTimeline') : ''),
+    pooler: heard.isPooled === true ? 'yes' : '', ...syncNotes(status, before),
   }
   const own = (['clusterName', 'application'] as const).find((note) => isTelling(notes[note]) && known.every((member) => member.id === id || noteOf(member, note) !== notes[note]))
   return { id, name: own === undefined ? (before?.addresses[0] ?? endpoint) : notes[own], voter: true, addresses: address === null || isOwnHost(address) ? [] : [endpointAt(address, port)], notes }
 }
+
+/** cluster_name often names one server. It names the cluster if all members share it. */
+export const clusterNameOf = ({ status: { clusterName }, known }: Heard): string | undefined =>
+  (isTelling(clusterName) && known.every((member) => noteOf(member, 'clusterName') === clusterName) ? clusterName : undefined)
 
 /** Id and name of what a sender serves that is no known member. Both outlast a new connection. */
 export function strangerOf({ senders }: Status, sender: Sender): { readonly id: string; readonly name: string } {

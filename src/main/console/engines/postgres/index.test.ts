@@ -13,7 +13,7 @@ function message(code: string, ...parts: readonly (Buffer | string)[]): Buffer {
   return Buffer.concat([Buffer.from(code), int(body.length + 4), body])
 }
 const READY = message('Z', 'I')
-const ADMITTED = [message('R', int(0)), READY]
+const ADMITTED = [message('R', int(0)), message('K', int(1), int(0)), READY]
 const row = (text: string): Buffer[] =>
   [message('T', int(1, 2), 'a\0', int(0), int(0, 2), int(25), int(0, 2), int(0), int(0, 2)), message('D', int(1, 2), int(Buffer.byteLength(text)), text), message('C', 'SELECT 1\0'), READY]
 
@@ -28,7 +28,7 @@ async function asked(reply: (text: string, count: number) => readonly Buffer[]) 
 }
 
 const answering = (versionNumber: number, aheadMs = 0) => (text: string, count: number): Buffer[] => {
-  const answers = [[HELLO, { version: '11.22', versionNumber, isMonitor: true }], [STATUS, P1], [CLOCK, Date.now() + aheadMs], [SIZE, '1']] as const
+  const answers = [[HELLO, { version: '11.22', versionNumber, isMonitor: true, pid: 1 }], [STATUS, P1], [CLOCK, Date.now() + aheadMs], [SIZE, '1']] as const
   return count === 0 ? ADMITTED : row(JSON.stringify(answers.find(([question]) => text.includes(question))?.[1] ?? null))
 }
 
@@ -60,4 +60,21 @@ test('rows that each claim all bytes behind them, and challenges without end, ar
   const challenge = (text: string): Buffer => message('R', int(11), `r=${text.split('r=').at(-1) ?? ''}x,s=c2FsdA==,i=4096`)
   const { outcome } = await asked((text, count) => (count === 0 ? [message('R', int(10), 'SCRAM-SHA-256\0\0')] : [challenge(text), challenge(text)]))
   expect(outcome).toMatchObject({ trouble: { message: expect.stringContaining('repeats its challenge') as string } })
+})
+
+test('the login has only parameters that poolers take, and a made-up process ID shows the pooler', async () => {
+  const readingsOf = async (pid: number) => {
+    const { outcome, heard } = await asked((text, count) => (count === 0 ? [message('R', int(0)), message('K', int(pid), int(0)), READY] : answering(150_018)(text, count)))
+    expect(heard.split('\0\0,')[0]?.slice(8).split('\0')).toEqual(['user', 'quorate', 'database', 'postgres', 'application_name', 'quorate', 'client_encoding', 'UTF8'])
+    return outcome.ok ? outcome.answer.said.readings?.map(({ rule }) => rule) : []
+  }
+  expect(await readingsOf(1)).not.toContain('postgres.pooler')
+  expect(await readingsOf(77)).toContain('postgres.pooler')
+})
+
+test.each([
+  ['53300', 'sorry, too many clients already', 'unknown'], ['57P03', 'the database system is shutting down', 'refused'],
+  ['08P01', 'SASL authentication failed', 'auth-failed'], ['08P01', 'pgbouncer cannot connect to server', 'timeout'],
+])('a login that fails with %s, %s, is %s', async (code, text, reachability) => {
+  expect((await asked(() => [message('E', `SFATAL\0C${code}\0M${text}\0\0`)])).outcome).toMatchObject({ trouble: { reachability } })
 })

@@ -9,6 +9,6 @@ vi.mock('node:fs/promises', () => {
   }
 })
 
-test('another user of the machine does not draw a login to a port by the name of a file in /tmp', async () => {
+test('another user of the machine does not make a port a candidate by the name of a file in /tmp', async () => {
   expect(await neighboursOf(5432, '')).toEqual([5433])
 })

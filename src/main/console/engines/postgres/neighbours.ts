@@ -1,4 +1,4 @@
-/** Ports at which other servers of PostgreSQL listen on this machine. Quorate logs in there, so only those count that run under the account of a member. */
+/** Ports at which other servers of PostgreSQL listen on this machine. Those under the account of a member are candidates; none is contacted. */
 import { readdir, readFile, stat } from 'node:fs/promises'
 import path from 'node:path'
 

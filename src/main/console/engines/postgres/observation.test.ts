@@ -1,44 +1,7 @@
-import * as v from 'valibot'
 import { expect, test } from 'vitest'
-import { sentencesOfRules } from '../../../../contract/engines'
-import { positionLabel, silentObservation, unknown, type NodeObservation, type Position } from '../../../../core/observation'
-import { DEFAULT_THRESHOLDS, derive, say, type Sentence } from '../../../../core/observe'
-import { afterAnswer, expectedOf, knownIn, newMembership } from '../membership'
-import { P1, P1_DIVERGED, P1_SLOT_LOST, P1_WAITING, P1_WITHOUT_P2, P2, P2_PROMOTED, P2_WITH_DIVERGED, P3, P3_CUT_OFF } from './answers.fixture'
-import { answerOf } from './observation'
-import { statusSchema } from './questions'
-import { RULES } from './rules'
-
-const NOW = 1_798_224_847_314
-const inWords = (sentence: Sentence): string => say(sentence, sentencesOfRules(RULES, 'en'))
-/** What answers at each endpoint. */
-type Servers = Readonly<Record<string, unknown>>
-const local = (...answers: readonly (Readonly<Record<string, unknown>> & { readonly port: number })[]): Servers => Object.fromEntries(answers.map((each) => [`127.0.0.1:${each.port}`, each]))
-const WELL = local(P1, P2, P3)
-
-/** Asks the servers of each step three times, and tells what follows from the last step. */
-function seen(...steps: readonly Servers[]) {
-  let membership = newMembership(Object.keys(steps[0] ?? {}))
-  let answers: ReturnType<typeof answerOf>[] = []
-  for (const servers of steps.flatMap((step) => [step, step, step])) {
-    answers = Object.entries(servers).map(([endpoint, told]) => {
-      const answer = answerOf({ endpoint, status: v.parse(statusSchema, told), known: knownIn(membership) }, { rttMs: 1, version: '15.20', usedBytes: 1n })
-      membership = afterAnswer(membership, { ...answer, endpoint }, true)
-      return answer
-    })
-  }
-  const expected = expectedOf(membership, true)
-  const observations = expected.map(({ id, name, endpoint }): NodeObservation => {
-    const about = { clusterId: 'c', nodeId: id, name, atMs: NOW, source: { endpoint, path: 'direct' } } as const
-    const said = answers.find(({ memberId }) => memberId === id)?.said
-    return said === undefined ? silentObservation(about, 'timeout', '') : { ...said, ...about }
-  })
-  const derivation = derive({ clusterId: 'c', atMs: NOW, expected, observations }, NOW, { ...DEFAULT_THRESHOLDS, engineRules: Object.fromEntries(RULES.map((rule) => [rule.code, rule])) })
-  return {
-    ...derivation, answers, names: expected.map(({ name }) => name), ids: expected.map(({ id }) => id), text: inWords(derivation.sentence),
-    codes: derivation.issues.map(({ code }) => code), texts: derivation.issues.map(({ sentence }) => inWords(sentence)),
-  }
-}
+import { positionLabel, unknown, type Position } from '../../../../core/observation'
+import { ARCHIVER, IDLE_SLOT, P1, P1_COPYING, P1_DIVERGED, P1_SLOT_LOST, P1_WAITING, P1_WITHOUT_P2, P2, P2_PROMOTED, P2_WITH_DIVERGED, P3, P3_CUT_OFF, settingsWith } from './answers.fixture'
+import { local, NOW, seen, WELL } from './seen.fixture'
 
 test('an idle standby that has caught up has no time lag, which is not 0', () => {
   expect(seen(WELL)).toMatchObject({
@@ -67,8 +30,10 @@ test('replication that became asynchronous is said, whoever had the setting, unt
   const cleared = { ...P1, syncNames: '' }
   expect(seen(local(cleared, { ...P2, syncNames: '*' }, P3)).codes).toEqual(['postgres.sync-lost'])
   expect(seen(WELL, local(cleared, P2, P3)).codes).toEqual(['postgres.sync-lost'])
-  expect(seen(WELL, local(cleared), local({ ...cleared, nowMs: NOW + 25 * 3_600_000 }, P2, P3)).codes).toEqual([])
-  expect(seen(local({ ...P1, syncCommit: 'local' }, P2, P3))).toMatchObject({ codes: ['postgres.sync-unused'], lag: [{ sync: 'async' }, { sync: 'async' }] })
+  const nowMs = NOW + 25 * 3_600_000
+  const nextDay = { ...cleared, nowMs, senders: P1.senders.map((each) => ({ ...each, repliedAtMs: nowMs })) }
+  expect(seen(WELL, local(cleared), local(nextDay, P2, P3)).codes).toEqual([])
+  expect(seen(local({ ...P1, settings: settingsWith({ synchronous_commit: 'local' }) }, P2, P3))).toMatchObject({ codes: ['postgres.sync-unused'], lag: [{ sync: 'async' }, { sync: 'async' }] })
 })
 
 test('the old primary takes writes again, and later waits in vain as a standby', () => {
@@ -94,15 +59,17 @@ test('standbys that look alike are told apart by their start on one host, and by
   })
 })
 
-test('a primary shows the standbys that nobody can ask, and hints where they may listen', () => {
+test('a primary shows the standbys that nobody can ask, and sends no password to where they may listen', () => {
   const { answers, lag, text } = seen({ 'db1:6000': { ...P1, senders: P1.senders.map((sender) => ({ ...sender, address: 'fd00::2' })) } })
-  expect(answers[0]).toMatchObject({ hints: ['[fd00::2]:9769', '[fd00::2]:6000', '[fd00::2]:5432'], hasNeighbour: false })
+  expect(answers[0]).toMatchObject({ hints: [], hasNeighbour: false, strangers: [{ application: 'p2' }, { application: 'p3' }] })
   expect(lag).toMatchObject([{ name: 'p2', bytes: 0n }, { name: 'p3' }])
   expect(text).toContain('It feeds p2, p3')
 })
 
 test('a standby hints at its primary, and does not say that writes have stopped while it is fed', () => {
   expect(seen({ 'db2:7021': P2 })).toMatchObject({ text: 'Unknown. 1 standby answers, and no primary can be asked.', codes: ['postgres.upstream-unknown'], answers: [{ hints: ['db2:9769'] }] })
+  // The loopback of a server behind a forwarded port is not the console's.
+  expect(seen({ 'localhost:15432': P2 }).answers[0]?.hints).toEqual([])
   for (const conninfo of [`host='a,b' port=1,2`, 'postgresql://a:1,b:2/x?application_name=y']) expect(seen(local({ ...P3_CUT_OFF, conninfo })).answers[0]?.hints).toEqual(['a:1', 'b:2'])
 })
 
@@ -124,6 +91,36 @@ test('numbers beyond 2^53 stay whole', () => {
 })
 
 test('what a server says of itself is an issue beyond the limits', () => {
-  const strained = { ...P1, primary: { ...P1.primary, oldestAge: 1.1e9 }, sessions: { ...P1.sessions, open: 15 }, notArchived: '000000010000000000000009' }
+  const strained = { ...P1, primary: { ...P1.primary, xidAge: 1.1e9 }, sessions: { ...P1.sessions, open: 15 }, notArchived: '000000010000000000000009' }
   expect(seen(local(strained, P2, P3)).codes).toEqual(['postgres.connections', 'postgres.wraparound', 'postgres.archiver'])
+})
+
+test('an archiver is named, has no address to find, and lags by what it has flushed', () => {
+  const { text, codes, answers: [answer] } = seen(local({ ...P1, senders: [...P1.senders, ARCHIVER] }, P2, P3))
+  expect([text, codes, answer?.strangers]).toEqual([expect.stringMatching(/can lose 1\. Failover is manual\. barman_receive_wal archives the log\.$/), [], []])
+  expect(answer?.said.groups[0]?.peers[2]).toMatchObject({ isArchiver: true, stage: 'flushed', lag: { bytes: 0n, seconds: 0.001503 } })
+})
+
+test('the copy of a table is no standby, and its slot has a reader', () => {
+  expect(seen(local(P1_COPYING, P2, P3))).toMatchObject({
+    codes: [], text: expect.stringMatching(/manual\. reports is a logical subscriber\. A logical subscriber is copying tables from p1\.$/) as string,
+  })
+})
+
+test.each([
+  ['idle_timeout', 'postgres.slot-timed-out'], ['wal_removed', 'postgres.slot-lost'], ['rows_removed', 'postgres.slot-conflict'], ['conflicting', 'postgres.slot-conflict'],
+])('a slot that is invalid by %s is %s', (invalidation, code) => {
+  expect(seen(local({ ...P1, slots: [{ ...IDLE_SLOT, invalidation }] }, P2, P3)).codes).toEqual([code])
+})
+
+test('a promoted standby reports the fork point in the timeline that it followed', () => {
+  const forkOf = (...steps: Parameters<typeof seen>) => seen(...steps).answers[0]?.said.groups[0]?.forkedAt
+  const third = { ...P2_PROMOTED, primary: { ...P2_PROMOTED.primary, timeline: '00000003' } }
+  const fork = { unit: 'bytes', lineage: `${P1.systemId}/1`, value: 0x900860n, notation: 'lsn' }
+  expect([forkOf(local(P2_PROMOTED)), forkOf(WELL, local(third)), forkOf(WELL)]).toEqual([fork, fork, undefined])
+})
+
+test('cluster_name is suggested only if all members share it', () => {
+  const nameOf = (servers: Parameters<typeof seen>[0]) => seen(servers).answers[0]?.clusterName
+  expect([nameOf(WELL), nameOf(local(...[P1, P2].map((each) => ({ ...each, clusterName: 'ledger' }))))]).toEqual([undefined, 'ledger'])
 })

@@ -1,156 +1,105 @@
 /** What one server says, in the words of all engines. Pure. */
-import { isUnknown, unknown, type Confirmation, type GroupObservation, type Measured, type PeerObservation, type Position, type Reading, type SlotObservation } from '../../../../core/observation'
-import { bytesInWords } from '../../../../core/observe'
+import { isUnknown, unknown, type GroupObservation, type Ineligibility, type Measured, type NodeObservation, type Reading } from '../../../../core/observation'
 import type { Answer } from '../engine'
 import { memberAt, type KnownMember } from '../membership'
-import { lagWith, logWith, NOT_REPORTED, saidWith } from '../said'
+import { logWith, NOT_REPORTED, saidWith } from '../said'
 import { splitEndpoint } from '../transport'
-import { guessesFor, idOf, isOwnHost, membersServed, noteOf, selfOf, strangerOf, upstreamOf, upstreamsOf, type Heard } from './identity'
-import type { Sender, Status } from './questions'
-
-/** A standby confirms new WAL at once. One that lacks some and has said nothing for this long hangs. */
-const HANGS_AFTER_MS = 3_000
-/** A slot is at risk when less than this many percent are left of what max_slot_wal_keep_size allows it. */
-const SLOT_SAFE_PERCENT_MIN = 20n
-
-const timelineOf = ({ primary, standby }: Status): bigint => (primary ?? standby)?.timeline ?? 0n
-
-/** After a fork the same LSN names different WAL, so positions compare only within one timeline. */
-const positionIn = (status: Status, value: bigint | null): Measured<Position> =>
-  (value === null ? NOT_REPORTED : { unit: 'bytes', lineage: `${status.systemId}/${timelineOf(status)}`, value, notation: 'lsn' })
-
-/** Where its WAL ends. A standby that has restarted receives from the start of a file that it has replayed in part. */
-function endOf({ primary, standby }: Status): bigint | null {
-  const [received = null, replayed = null] = [standby?.received, standby?.replayed]
-  return primary?.written ?? (received !== null && received > (replayed ?? 0n) ? received : replayed)
-}
-
-function bytesAfter(status: Status, lsn: bigint | null): Measured<bigint> {
-  const end = endOf(status)
-  return end === null || lsn === null ? NOT_REPORTED : end > lsn ? end - lsn : 0n
-}
-
-const hangs = (status: Status, { flushed, repliedAtMs }: Sender): boolean =>
-  (flushed ?? 0n) < (status.primary?.flushed ?? endOf(status) ?? 0n) && status.nowMs - (repliedAtMs ?? status.nowMs) >= HANGS_AFTER_MS
-
-interface Served {
-  readonly sender: Sender
-  readonly member: KnownMember | undefined
-  readonly peer: PeerObservation
-}
-
-function peerOf(status: Status, sender: Sender, member: KnownMember | undefined): PeerObservation {
-  // In `startup` a standby has not said in which timeline its positions lie.
-  const told = (lsn: bigint | null): bigint | null => (sender.state === 'startup' ? null : lsn)
-  const at = (lsn: bigint | null): Measured<Position> => positionIn(status, told(lsn))
-  // pg_receivewal replays nothing.
-  const [stage, reached] = sender.replayed === null && sender.flushed !== null ? ['flushed', sender.flushed] as const : ['applied', sender.replayed] as const
-  // The time lag is measured when a standby replies, so that of one that hangs is old.
-  const seconds = hangs(status, sender) ? null : sender.lagSeconds
-  return {
-    ...(member === undefined ? strangerOf(status, sender) : { id: member.id }), stage, position: at(reached), flow: sender.state, sync: commitsWait(status) ? sender.sync : 'async',
-    stages: { sent: at(sender.sent), written: at(sender.written), flushed: at(sender.flushed), applied: at(sender.replayed) },
-    lag: lagWith({ basis: 'leader-progress', bytes: bytesAfter(status, told(reached)), seconds: seconds ?? unknown('not-measured') }),
-    ...(sender.isLogical && { isSubscriber: true }),
-  }
-}
-
-const namesStandbys = ({ primary, syncNames }: Status): boolean => primary !== null && syncNames.trim() !== ''
-const commitsWait = (status: Status): boolean => namesStandbys(status) && !['off', 'local'].includes(status.syncCommit)
-
-/** A standby that hangs stays in the list until wal_sender_timeout, and no other steps in for it until then. */
-function confirmationOf(status: Status, served: readonly Served[]): Confirmation {
-  const { syncNames, sessions } = status
-  const holdsUp = (sender: Sender): boolean => sender.sync !== 'potential' && (sessions.waitingMs ?? 0) >= HANGS_AFTER_MS && hangs(status, sender)
-  const listed = served.filter(({ sender }) => sender.sync !== 'async' && ['streaming', 'stopping'].includes(sender.state))
-  const able = listed.some(({ sender }) => holdsUp(sender)) ? listed.filter(({ sender }) => sender.sync !== 'potential' && !holdsUp(sender)) : listed
-  return { count: Number(/^\s*(?:first|any)?\s*(\d{1,9})\s*\(/i.exec(syncNames)?.[1] ?? 1), among: able.map(({ peer }) => peer.id) }
-}
-
-function slotOf(status: Status, { name, kind, database, isActive, restart, status: wal, safeBytes }: Status['slots'][number]): SlotObservation {
-  const keptBytes = restart === null || wal === 'lost' ? 0n : bytesAfter(status, restart)
-  const isTight = safeBytes !== null && !isUnknown(keptBytes) && safeBytes * 100n < (safeBytes + keptBytes) * SLOT_SAFE_PERCENT_MIN
-  return { name, kind, ...(database !== null && { database }), isActive, keptBytes, state: wal === 'lost' ? 'lost' : wal === 'unreserved' || isTight ? 'at-risk' : 'kept' }
-}
+import { isOnSameHost, namedAmong } from './candidates'
+import { clusterNameOf, idOf, isOwnHost, membersServed, noteOf, selfOf, upstreamOf, upstreamsOf, type Heard } from './identity'
+import { upstreamLivenessOf, type Liveness, type Progress } from './liveness'
+import { connectionShareOf } from './measure'
+import { peerReadings, riskOf, servedBy, type Served } from './peers'
+import { endOf, positionIn, positionOn, timelineOf } from './positions'
+import { isTableCopy, servesStandby, type Sender, type Status } from './questions'
+import { slotOf, slotReadings } from './slots'
+import { commitLevelsOf, commitsWait, confirmationOf, namesStandbys } from './synchronous'
+import { writesOf } from './writes'
 
 const when = (holds: boolean, reading: Reading): Reading[] => (holds ? [reading] : [])
 
-function slotReadings({ primary, slots: told }: Status, slots: readonly SlotObservation[]): Reading[] {
-  return slots.flatMap(({ name: subject, isActive, keptBytes, state }, at): Reading[] => {
-    if (state === 'lost') return [{ rule: 'postgres.slot-lost', subject }]
-    if (isUnknown(keptBytes) || told[at]?.restart === null) return []
-    const detail = bytesInWords(Number(keptBytes))
-    if (state === 'at-risk') return [{ rule: 'postgres.slot-at-risk', subject, detail }]
-    // Slots that are copied to a standby for the day of its promotion have no reader until then.
-    return [...when(!isActive && primary !== null, { rule: 'postgres.slot-inactive', subject, detail }), { rule: 'postgres.slot-size', subject, value: Number(keptBytes) }]
-  })
-}
-
-function peerReadings({ nowMs }: Status, { sender, member, peer: { lag, name = '' } }: Served): Reading[] {
-  const whose = { subject: member?.name ?? name, ...(member && { about: member.id }) }
-  // A member in this state says itself that it does not follow.
-  if (sender.state === 'startup') return when(member === undefined, { rule: 'postgres.cannot-follow', ...whose, value: nowMs - sender.sinceMs })
-  if (isUnknown(lag.bytes) || lag.bytes === 0n) return []
-  return [{ rule: 'postgres.lag-bytes', ...whose, value: Number(lag.bytes) }, ...when(sender.lagSeconds !== null, { rule: 'postgres.lag-time', ...whose, value: (sender.lagSeconds ?? 0) * 1_000 })]
-}
-
-function syncReadings({ status, known }: Heard, self: KnownMember, waitsFor: Confirmation | undefined): Reading[] {
-  const { primary, syncCommit, sessions: { waitingMs } } = status
-  if (primary === null) return []
-  // With too few standbys, writes have stopped, which says more.
-  if (waitsFor !== undefined) return when(waitingMs !== null && waitsFor.among.length >= waitsFor.count, { rule: 'postgres.commits-wait', value: waitingMs ?? 0 })
-  if (namesStandbys(status)) return [{ rule: 'postgres.sync-unused', detail: syncCommit }]
+function syncReadings({ status, known }: Heard, self: KnownMember): Reading[] {
+  if (status.primary === null || commitsWait(status)) return []
+  if (namesStandbys(status)) return [{ rule: 'postgres.sync-unused', detail: commitLevelsOf(status).join(', ') }]
   const witness = [self, ...known.filter(({ id }) => id !== self.id)].find((member) => noteOf(member, 'syncNames') !== '')
   return when(witness !== undefined, { rule: 'postgres.sync-lost', detail: `${witness?.name ?? ''}: ${noteOf(witness, 'syncNames')}` })
 }
 
-const ownReadings = ({ sessions, primary, standby, notArchived }: Status): Reading[] => [
-  ...when(sessions.allowed > 0, { rule: 'postgres.connections', value: Math.round((100 * sessions.open) / sessions.allowed) / 100 }),
-  ...when(primary !== null, { rule: 'postgres.wraparound', value: primary?.oldestAge ?? 0 }),
-  ...when(standby?.isPaused === true, { rule: 'postgres.replay-paused' }),
-  ...when(notArchived !== null, { rule: 'postgres.archiver', detail: notArchived ?? '' }),
-]
+function ownReadings({ status, isPooled = false }: Heard): Reading[] {
+  const { primary, standby, senders, notArchived } = status
+  return [
+    { rule: 'postgres.connections', value: connectionShareOf(status) },
+    ...when(primary !== null, { rule: 'postgres.wraparound', value: Math.max(primary?.xidAge ?? 0, primary?.multixactAge ?? 0) }),
+    ...when(standby?.isPaused === true, { rule: 'postgres.replay-paused' }),
+    ...when(notArchived !== null, { rule: 'postgres.archiver', detail: notArchived ?? '' }),
+    ...when(senders.some(isTableCopy), { rule: 'postgres.table-copy' }), ...when(isPooled, { rule: 'postgres.pooler' }),
+  ]
+}
 
-function groupOf(status: Status, leaderId: GroupObservation['leaderId'], served: readonly Served[]): GroupObservation {
+const isFedFromArchive = ({ standby, receiver, conninfo }: Status): boolean =>
+  standby?.hasRestoreCommand === true && receiver === null && conninfo.trim() === ''
+
+function ownRisk(status: Status): Omit<Ineligibility, 'memberId'> | null {
+  if (status.standby?.isPaused === true) return { reason: 'replay-stopped', setting: 'pg_wal_replay_pause()' }
+  if ((status.standby?.delayMs ?? 0) > 0) return { reason: 'delayed', setting: 'recovery_min_apply_delay' }
+  // It lacks the WAL file that is being written.
+  return isFedFromArchive(status) ? { reason: 'delayed', setting: 'restore_command' } : null
+}
+
+function groupOf(status: Status, self: KnownMember, leaderId: GroupObservation['leaderId'], served: readonly Served[]): GroupObservation {
   const { primary, standby } = status
-  const last = positionIn(status, endOf(status))
+  const [last, waits, promotedAt] = [positionIn(status, endOf(status)), commitsWait(status), primary?.promotedAt ?? null]
+  const risks = [[self, ownRisk(status)] as const, ...served.map((each) => [each.member, riskOf(status, each, waits)] as const)]
+  const ineligible = risks.flatMap(([member, risk]) => (member && risk ? [{ memberId: member.id, ...risk }] : []))
   return {
     groupId: 'wal', rule: 'primary', failover: 'manual', role: primary === null ? 'standby' : 'primary', fence: { kind: 'pg-timeline', value: timelineOf(status) }, leaderId, members: NOT_REPORTED,
     // A standby gets only WAL that is on the disk of its primary.
     log: logWith(primary === null ? { last, persisted: last, committed: last, applied: positionIn(status, standby?.replayed ?? null) } : { last, persisted: positionIn(status, primary.flushed), committed: last, applied: last }),
-    peers: served.map(({ peer }) => peer), slots: status.slots.map((slot) => slotOf(status, slot)), ...(commitsWait(status) && { waitsFor: confirmationOf(status, served) }),
+    peers: served.flatMap(({ sender, peer }) => (isTableCopy(sender) ? [] : [peer])), slots: status.slots.map((slot) => slotOf(status, slot)),
+    ...(waits && { waitsFor: confirmationOf(status, served) }), ...(ineligible.length > 0 && { ineligible }),
+    ...(isFedFromArchive(status) && { isFedFromArchive: true }),
+    ...(promotedAt !== null && { forkedAt: positionOn(status, noteOf(self, 'standbyTimeline') || timelineOf(status) - 1n, promotedAt) }),
   }
+}
+
+function peerStatusOf(peers: readonly { readonly member: KnownMember | undefined; readonly liveness: Liveness }[]): Pick<NodeObservation, 'peerStatus'> {
+  const entries = peers.flatMap(({ member, liveness }) => (member && (liveness === 'up' || liveness === 'down') ? [[member.id, liveness] as const] : []))
+  return entries.length === 0 ? {} : { peerStatus: Object.fromEntries(entries) }
 }
 
 export interface Mapped extends Answer {
   readonly memberId: string
+  /** Senders to standbys that are no known members. */
+  readonly strangers: readonly Sender[]
   /** A server that is no known member may run on the machine of this one: a standby, or the successor of a primary that ran there. */
   readonly hasNeighbour: boolean
 }
 
-export function answerOf(heard: Heard, measured: Pick<Answer['said'], 'rttMs' | 'version' | 'vitals'> & { readonly usedBytes: Measured<bigint> }): Mapped {
+type Measurements = Pick<Answer['said'], 'rttMs' | 'version' | 'vitals' | 'metrics'> & { readonly usedBytes: Measured<bigint> }
+
+export function answerOf(heard: Heard, progress: Progress, { usedBytes, ...measured }: Measurements): Mapped {
   const { status } = heard
-  const { usedBytes, ...rest } = measured
   const id = idOf(heard)
   const members = membersServed(heard, id)
-  const self = selfOf(heard, id, members)
-  const served = status.senders.map((sender): Served => ({ sender, member: members.get(sender), peer: peerOf(status, sender, members.get(sender)) }))
-  const unknowns = status.senders.filter((sender) => !sender.isLogical && !members.has(sender))
-  const leaderId = status.primary !== null ? id : status.receiver?.isStreaming !== true ? null : (upstreamOf(heard, id)?.id ?? unknown('unreachable'))
-  const group = groupOf(status, leaderId, served)
+  const [self, upstream, clusterName, waits] = [selfOf(heard, id, members), upstreamOf(heard, id), clusterNameOf(heard), commitsWait(status)]
+  const served = status.senders.map((sender) => servedBy(status, progress, sender, members.get(sender), waits))
+  const strangers = status.senders.filter((sender) => servesStandby(sender) && !members.has(sender))
+  const leaderId = status.primary !== null ? id : status.receiver?.isStreaming !== true ? null : (upstream?.id ?? unknown('unreachable'))
   const upstreams = typeof leaderId === 'string' ? [] : upstreamsOf(heard)
   const awaited = leaderId === null && upstreams.every((each) => memberAt(heard.known, each) === undefined) ? upstreams : []
+  const writes = writesOf(status, progress, served)
   return {
-    clusterId: status.systemId, memberId: id, members: [self], hints: [...new Set([...upstreams, ...unknowns.flatMap((sender) => guessesFor(heard, sender))])],
-    hasNeighbour: unknowns.some(({ address }) => isOwnHost(address) || address === status.address) || awaited.some((each) => isOwnHost(splitEndpoint(each).host)),
+    clusterId: status.systemId, memberId: id, members: [self], hints: namedAmong(heard, upstreams), ...(clusterName && { clusterName }), strangers,
+    hasNeighbour: strangers.some((sender) => isOnSameHost(heard, sender)) || awaited.some((each) => isOwnHost(splitEndpoint(each).host)),
     said: saidWith({
-      ...rest, groups: [group], storage: { usedBytes, inUseBytes: NOT_REPORTED, quotaBytes: unknown('not-supported') },
+      ...measured, groups: [{ ...groupOf(status, self, leaderId, served), ...writes.verdict }],
+      storage: { usedBytes, inUseBytes: NOT_REPORTED, quotaBytes: unknown('not-supported') },
+      clientAddress: heard.endpoint, ...peerStatusOf([...served, { member: upstream, liveness: upstreamLivenessOf(heard, id, upstream) }]),
       readings: [
-        ...syncReadings(heard, self, group.waitsFor), ...when(isUnknown(leaderId), { rule: 'postgres.upstream-unknown', subject: upstreams[0] ?? '' }),
+        ...writes.readings, ...syncReadings(heard, self), ...when(isUnknown(leaderId), { rule: 'postgres.upstream-unknown', subject: upstreams[0] ?? '' }),
         ...when(awaited.length > 0, { rule: 'postgres.upstream-away', subject: awaited.join(', ') }),
-        ...slotReadings(status, group.slots ?? []), ...served.flatMap((each) => peerReadings(status, each)), ...ownReadings(status),
+        ...status.slots.flatMap((slot) => slotReadings(status, slot)), ...served.flatMap((each) => peerReadings(status, each)), ...ownReadings(heard),
       ],
-      extras: { system_identifier: status.systemId, synchronous_standby_names: status.syncNames, synchronous_commit: status.syncCommit },
+      extras: { system_identifier: status.systemId, synchronous_standby_names: status.syncNames, synchronous_commit: commitLevelsOf(status).join(', ') },
     }),
   }
 }

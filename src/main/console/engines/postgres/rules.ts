@@ -1,11 +1,12 @@
 /** PostgreSQL itself publishes no alerts. Those of its exporter for Prometheus are taken where it has one. */
 import type { EngineRule } from '../../../../contract/engines'
+import { WRITE_RULES } from './write-rules'
 
 const MIXIN = 'postgres_exporter, postgres_mixin'
 const OWN = 'Quorate'
 const MINUTE_MS = 60_000
 
-export const RULES: readonly EngineRule[] = [{
+export const RULES: readonly EngineRule[] = [...WRITE_RULES, {
   code: 'postgres.sync-lost', severity: 'warning', limit: null, pendingForMs: 3_000, source: OWN,
   words: {
     en: {
@@ -22,15 +23,15 @@ export const RULES: readonly EngineRule[] = [{
   words: {
     en: {
       title: 'Synchronous standbys are not waited for', says: '{name} names synchronous standbys, but its commits do not wait: synchronous_commit is {detail}.',
-      cause: 'synchronous_commit was lowered for the whole server, or for the monitoring user.', advice: 'Set synchronous_commit to on. Switch this rule off if sessions raise it themselves.',
+      cause: 'synchronous_commit was lowered for the whole server, or for every database.', advice: 'Set synchronous_commit to on. Switch this rule off if sessions raise it themselves.',
     },
     'zh-CN': {
       title: '未等待同步备库', says: '{name} 指定了同步备库，但提交并不等待：synchronous_commit 为 {detail}。',
-      cause: '整个服务器或监控用户的 synchronous_commit 被调低了。', advice: '将 synchronous_commit 设为 on。若会话会自行调高它，请关闭此规则。',
+      cause: '整个服务器或所有数据库的 synchronous_commit 被调低了。', advice: '将 synchronous_commit 设为 on。若会话会自行调高它，请关闭此规则。',
     },
   },
 }, {
-  code: 'postgres.commits-wait', severity: 'warning', limit: { value: 10_000, unit: 'ms' }, pendingForMs: 5_000, isEffect: true, source: OWN,
+  code: 'postgres.commits-wait', severity: 'warning', limit: { value: 5_000, unit: 'ms' }, pendingForMs: 5_000, stopsSomeWrites: true, source: OWN,
   words: {
     en: {
       title: 'Commits wait for a standby', says: 'A statement on {name} began {valueMs} ago, and its commit still waits for a standby.',
@@ -162,6 +163,34 @@ export const RULES: readonly EngineRule[] = [{
     },
   },
 }, {
+  code: 'postgres.slot-timed-out', severity: 'critical', limit: null, pendingForMs: 0, source: OWN,
+  words: {
+    en: {
+      title: 'An idle slot was invalidated', says: '{name} has invalidated the slot {subject} ({detail}).',
+      cause: 'The slot had no reader for longer than idle_replication_slot_timeout.',
+      advice: 'Drop the slot. If its reader is still needed, fill it from the archive or copy it anew, and raise the timeout.',
+    },
+    'zh-CN': {
+      title: '空闲的复制槽已失效', says: '{name} 已使复制槽 {subject} 失效（{detail}）。',
+      cause: '该槽没有读取者的时间超过了 idle_replication_slot_timeout。',
+      advice: '删除该槽。若仍需要其读取者，请从归档补齐或重新复制，并调高该超时。',
+    },
+  },
+}, {
+  code: 'postgres.slot-conflict', severity: 'critical', limit: null, pendingForMs: 0, source: OWN,
+  words: {
+    en: {
+      title: 'A logical slot was invalidated', says: '{name} has invalidated the slot {subject} ({detail}).',
+      cause: 'Its primary removed rows that the slot needs (rows_removed), or lowered wal_level (wal_level_insufficient).',
+      advice: 'Drop the slot and copy its subscriber anew. Use hot_standby_feedback with a physical slot, and wal_level = logical.',
+    },
+    'zh-CN': {
+      title: '逻辑复制槽已失效', says: '{name} 已使复制槽 {subject} 失效（{detail}）。',
+      cause: '其主库清除了该槽所需的数据行（rows_removed），或调低了 wal_level（wal_level_insufficient）。',
+      advice: '删除该槽并重新复制其订阅者。启用 hot_standby_feedback 并配合物理复制槽，且保持 wal_level = logical。',
+    },
+  },
+}, {
   code: 'postgres.connections', severity: 'warning', limit: { value: 0.8, unit: 'share' }, pendingForMs: 10 * MINUTE_MS, source: MIXIN,
   words: {
     en: {
@@ -195,6 +224,48 @@ export const RULES: readonly EngineRule[] = [{
     'zh-CN': {
       title: '事务 ID 即将耗尽', says: '{name} 最旧的未冻结 ID 已有 {value} 个事务之久；约 21 亿时写入将停止。',
       cause: '旧事务、预备事务或复制槽使 vacuum 无法冻结数据行。', advice: '结束阻碍 vacuum 的对象，然后在最旧的数据库中运行 VACUUM。',
+    },
+  },
+}, {
+  code: 'postgres.unlisted', severity: 'info', limit: null, pendingForMs: 30_000, source: OWN,
+  words: {
+    en: {
+      title: 'Possible members were not contacted', says: 'Further members may listen at {detail}. Quorate logs in there only if you add the address.',
+      cause: 'PostgreSQL does not report at which port a standby listens, and a password is not sent to a guess.',
+      advice: 'Choose “Add a member’s address” in the cluster’s menu, or run quorate cluster add-address. quorate observe takes several: postgres://HOST:PORT,HOST:PORT.',
+    },
+    'zh-CN': {
+      title: '未联系可能的成员', says: '{detail} 上可能还有其他成员。只有在你添加该地址后，Quorate 才会登录。',
+      cause: 'PostgreSQL 不报告备库监听的端口，而密码不会发往猜测的地址。',
+      advice: '在集群菜单中选择“添加成员地址”，或运行 quorate cluster add-address。quorate observe 可接受多个地址：postgres://HOST:PORT,HOST:PORT。',
+    },
+  },
+}, {
+  code: 'postgres.pooler', severity: 'info', limit: null, pendingForMs: 0, isLayout: true, source: OWN,
+  words: {
+    en: {
+      title: 'A pooler is in front', says: '{name} is reached through a connection pooler.',
+      cause: 'The process ID that was announced at login is not that of the server.',
+      advice: 'Nothing needs doing. The pooler’s own limits are not observed.',
+    },
+    'zh-CN': {
+      title: '前端有连接池', says: '{name} 经由连接池访问。',
+      cause: '登录时通告的进程 ID 不是服务器的进程 ID。',
+      advice: '无需处理。连接池自身的限制不在观测范围内。',
+    },
+  },
+}, {
+  code: 'postgres.table-copy', severity: 'info', limit: null, pendingForMs: 0, isLayout: true, source: OWN,
+  words: {
+    en: {
+      title: 'A subscriber copies tables', says: 'A logical subscriber is copying tables from {name}.',
+      cause: 'A subscription was created or refreshed.',
+      advice: 'Nothing needs doing. Each copy has a slot of its own, which is dropped when it ends.',
+    },
+    'zh-CN': {
+      title: '订阅者正在复制表', says: '一个逻辑订阅者正在从 {name} 复制表。',
+      cause: '有订阅刚被创建或刷新。',
+      advice: '无需处理。每个表的复制都有自己的复制槽，完成后会自动删除。',
     },
   },
 }]
