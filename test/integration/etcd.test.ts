@@ -50,7 +50,8 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
         expect(group(each).fence).toMatchObject({ kind: 'raft-term' })
         expect(group(each).log.committed).toMatchObject({ unit: 'entries' })
         expect(each.storage.usedBytes).toBeGreaterThan(0n)
-        expect(isUnknown(each.storage.quotaBytes)).toBe(true)
+        expect(each.storage.quotaBytes).toBe(2n ** 31n)
+        expect(each.clientAddress).toBe(etcd.member(each.name).endpoint)
       }
       const peers = leader === undefined ? [] : group(leader).peers
       expect(peers).toHaveLength(2)
@@ -219,8 +220,7 @@ describe.skipIf(!etcdInstalled())('an etcd out of space', () => {
     const etcd = await EtcdTestCluster.start({ members: 1, quotaBytes: 16 * 1024 * 1024 })
     const cluster = attach(etcd.endpoints)
     try {
-      const value = 'x'.repeat(1_000_000)
-      await until('the quota is reached', 60_000, () => etcd.ctl(['put', 'fill'], value).stderr.includes('database space exceeded'))
+      await etcd.fill()
       const full = await until('the alarm is seen', 30_000, async () => (await cluster.observeAll()).find((each) => each.alarms.length > 0))
       expect(full.alarms[0]).toMatchObject({ code: 'NOSPACE' })
       expect(full.alarms[0]?.text).toContain('n1')

@@ -2,7 +2,7 @@
  * A real etcd cluster on loopback, for tests. Every member is a child process with its own folder; `close` ends them all and
  * removes the folders. A test that was itself killed leaves no etcd behind for long: members are ended when this process exits.
  */
-import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process'
+import { execFile, execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process'
 import fs from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
@@ -24,6 +24,8 @@ export interface EtcdOptions {
   readonly clientCertificates?: boolean
   /** An election after 2.5 s of silence instead of 0.5 s: a busy machine deposes nobody. */
   readonly isCalm?: boolean
+  /** In place of either. */
+  readonly electionMs?: number
   readonly quotaBytes?: number
   /** The name by which members tell clients to reach them; left out: the address that they listen on. */
   readonly advertisedHost?: string
@@ -57,6 +59,7 @@ export class EtcdTestCluster {
   readonly directory: string
   readonly options: EtcdOptions
   readonly #token = `quorate-test-${String(process.pid)}-${Math.random().toString(36).slice(2)}`
+  #login: readonly string[] = []
   readonly #onExit = (): void => { this.#killAll() }
 
   private constructor(options: EtcdOptions) {
@@ -108,7 +111,7 @@ export class EtcdTestCluster {
       '--listen-client-urls', client, '--advertise-client-urls', advertised, '--listen-peer-urls', peer(member, '127.0.0.1'), '--initial-advertise-peer-urls',
       peer(member),
       '--initial-cluster', this.members.map((each) => `${each.name}=${peer(each)}`).join(','), '--initial-cluster-state', state,
-      '--initial-cluster-token', this.#token, '--heartbeat-interval', '50', '--election-timeout', this.options.isCalm === true ? '2500' : '500', '--logger', 'zap',
+      '--initial-cluster-token', this.#token, '--heartbeat-interval', '50', '--election-timeout', String(this.options.electionMs ?? (this.options.isCalm === true ? 2_500 : 500)), '--logger', 'zap',
       ...(this.options.quotaBytes === undefined ? [] : ['--quota-backend-bytes', String(this.options.quotaBytes)]),
       ...(tls === undefined ? [] : ['--cert-file', tls.serverCertificate, '--key-file', tls.serverKey, '--trusted-ca-file', tls.ca]),
       ...(this.options.clientCertificates === true ? ['--client-cert-auth'] : []),
@@ -116,6 +119,49 @@ export class EtcdTestCluster {
     ], { stdio: ['ignore', log, log] })
     fs.closeSync(log)
     member.process = child
+  }
+
+  /** Turns authentication on, with the users root and quorate. Each has its name for a password, and quorate has no role. */
+  enableAuth(): void {
+    const commands = ['user add root:root', 'role add root', 'user grant-role root root', 'user add quorate:quorate', 'auth enable']
+    for (const command of commands) this.must(command)
+    this.#login = ['--user', 'root:root']
+  }
+
+  /** Runs a command of etcdctl whose words hold no spaces, and throws if it fails. */
+  must(command: string): string {
+    const { status, stdout, stderr } = this.ctl(command.split(' '))
+    if (status !== 0) throw new Error(`etcdctl ${command}: ${stderr}`)
+    return stdout
+  }
+
+  /** Runs etcdctl against one member of a cluster without TLS, and does not block. Null if it fails or takes 2 s. */
+  ctlAt({ endpoint }: Pick<EtcdMemberProcess, 'endpoint'>, ...argv: readonly string[]): Promise<string | null> {
+    return new Promise((resolve) => {
+      const all = ['--endpoints', endpoint, '--dial-timeout=2s', '--command-timeout=2s', ...this.#login, ...argv]
+      execFile('etcdctl', all, { timeout: 20_000 }, (error, stdout) => { resolve(error === null ? stdout : null) })
+    })
+  }
+
+  /** The leader first, then the other members that run. */
+  byRank(): Promise<EtcdMemberProcess[]> {
+    return until('a leader', READY_TIMEOUT_MS, async () => {
+      const running = this.members.filter((member) => member.process !== null)
+      const states = await Promise.all(running.map((member) => this.ctlAt(member, 'endpoint', 'status')))
+      const leader = running.find((_, at) => states[at]?.split(', ')[4] === 'true')
+      return leader !== undefined && [leader, ...running.filter((member) => member !== leader)]
+    })
+  }
+
+  /** The file of its first entries. */
+  walOf(name: string): string {
+    return path.join(this.member(name).directory, 'member/wal/0000000000000000-0000000000000000.wal')
+  }
+
+  /** Writes until the quota refuses it. */
+  async fill(): Promise<void> {
+    const value = 'x'.repeat(1_000_000)
+    await until('the quota is reached', 60_000, () => this.ctl(['put', 'fill'], value).stderr.includes('database space exceeded'))
   }
 
   /** Adds a learner and starts it. */
@@ -152,8 +198,8 @@ export class EtcdTestCluster {
     await until(`${name} to stop`, READY_TIMEOUT_MS, () => !fs.existsSync(tasks) || fs.readdirSync(tasks).every(isStopped))
   }
 
-  restart(name: string): void {
-    this.spawn(this.member(name), 'existing')
+  restart(name: string, flags: readonly string[] = []): void {
+    this.spawn(this.member(name), 'existing', flags)
   }
 
   /** etcdctl against the members that run. */
@@ -164,7 +210,7 @@ export class EtcdTestCluster {
     const done = spawnSync('etcdctl', [
       '--endpoints', running.map((member) => `${scheme}://${member.endpoint}`).join(','),
       ...(tls === undefined ? [] : ['--cacert', tls.ca, '--cert', tls.clientCertificate, '--key', tls.clientKey]),
-      ...argv,
+      ...this.#login, ...argv,
     ], { encoding: 'utf8', env: { ...process.env, ETCDCTL_API: '3' }, timeout: 20_000, ...(input === undefined ? {} : { input }) })
     return { status: done.status, stdout: done.stdout, stderr: done.stderr }
   }

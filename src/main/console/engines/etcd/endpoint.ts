@@ -10,7 +10,7 @@ import { ANSWER_BYTES_MAX } from '../limits'
 import type { TlsMaterial } from '../pem'
 import type { Tunnel } from '../ports'
 import { splitEndpoint } from '../transport'
-import { authenticateSchema, memberListSchema, METHODS, rangeSchema, statusSchema, type EtcdMember, type EtcdStatus } from './protocol'
+import { authenticateSchema, memberListSchema, METHODS, rangeSchema, statusSchema, type EtcdStatus, type MemberList } from './protocol'
 
 export type CallOutcome<Value> = { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly error: ServiceError }
 
@@ -65,9 +65,8 @@ export class EtcdEndpoint {
   }
 
   /** The member list as this member itself knows it; serializable, so it is answered without a quorum. */
-  async memberList(token: string | null, deadlineMs: number): Promise<CallOutcome<readonly EtcdMember[]>> {
-    const answer = await this.#call(METHODS.memberList, { linearizable: false }, memberListSchema, token, deadlineMs)
-    return answer.ok ? { ok: true, value: answer.value.members } : answer
+  async memberList(token: string | null, deadlineMs: number): Promise<CallOutcome<MemberList>> {
+    return this.#call(METHODS.memberList, { linearizable: false }, memberListSchema, token, deadlineMs)
   }
 
   /** A token for calls to follow. */

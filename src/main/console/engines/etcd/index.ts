@@ -2,12 +2,12 @@
 import type { ProbeStep } from '../../../../contract/engines'
 import type { Access, Driver, Examined, Greeting } from '../engine'
 import { failedStep, explain, membersNamed, passed as step } from '../transport'
-import { timedOut, wrongEngine, type Trouble } from '../trouble'
+import { wrongEngine, type Trouble } from '../trouble'
+import type { EtcdAnswer } from './answer'
 import { EtcdMemberConnection } from './ask'
 import { ETCD } from './description'
 import { fromGrpc } from './failure'
-import { AUTHENTICATE_TIMEOUT_MS } from './limits'
-import { answerOf, type EtcdAnswer } from './observation'
+import { answerOf, isProxy } from './observation'
 
 export { openCanary, readKey } from './keys'
 
@@ -26,17 +26,26 @@ async function askAuth(endpoint: string, member: EtcdMemberConnection, deadlineM
     case 'rejected':
       return { step: failedStep(endpoint, state.trouble), trouble: state.trouble }
     case 'none': {
-      const late = timedOut(endpoint, 'auth', AUTHENTICATE_TIMEOUT_MS)
-      const hint = 'Authentication needs a quorum; the cluster may have lost it. Observing goes on without a token.'
-      return { step: { ...failedStep(endpoint, late), hint }, trouble: null }
+      const text = `${endpoint} gives no token, so the password was not checked.`
+      const hint = 'A login needs a quorum, and a learner takes none. Observing goes on without a token.'
+      return { step: { endpoint, step: 'auth', ok: false, code: 'unreachable', text, hint }, trouble: null }
     }
   }
 }
 
 function describe(endpoint: string, answer: EtcdAnswer): ProbeStep {
   const { version, leader, raftTerm, header } = answer.status
+  const who = { engine: `etcd ${version}`, name: header.member_id }
+  if (leader === null || raftTerm === null) return step(endpoint, 'status', 'passed.status', who)
   const key = leader === header.member_id ? 'passed.leads' : leader === '0' ? 'passed.no-leader' : 'passed.follows'
-  return step(endpoint, 'status', key, { engine: `etcd ${version}`, name: header.member_id, leader, term: raftTerm.toString() })
+  return step(endpoint, 'status', key, { ...who, leader, term: raftTerm.toString() })
+}
+
+function describeMembers(endpoint: string, answer: EtcdAnswer): ProbeStep {
+  const failed = (text: string, hint: string): ProbeStep => ({ endpoint, step: 'members', ok: false, text, hint })
+  if (isProxy(answer)) return failed('This is a gRPC proxy, which hides the members.', 'Give the address of a member.')
+  if (answer.members !== null) return membersNamed(endpoint, answer.members.map((each) => each.name || each.ID))
+  return failed('This member does not tell its member list.', 'A learner never does, and a voter may need a token. Give the addresses of the others.')
 }
 
 /** A client port may serve gRPC alone: only a Status call tells whether it is etcd that answers HTTP like another server. */
@@ -57,11 +66,10 @@ export async function examine(endpoint: string, access: Access, greeting: Greeti
     if (auth.step !== null) steps.push(auth.step)
     if (auth.trouble !== null) return { steps, outcome: { ok: false, trouble: auth.trouble } }
     const read = await member.read(Math.max(1_000, deadlineMs - Date.now()))
-    if (!read.ok) return stopWith(explain(ETCD, endpoint, { trouble: null, greeting }, read.trouble))
-    const { members } = read.answer
-    steps.push(describe(endpoint, read.answer), members === null
-      ? { endpoint, step: 'members', ok: false, text: 'This member does not tell its member list.', hint: 'A learner never does; the others will.' }
-      : membersNamed(endpoint, members.map((each) => each.name || each.ID)))
+    // A port that has answered in gRPC is etcd, whatever it made of the greeting.
+    const isEtcd = greeting.kind !== 'silent' || (!read.ok && read.trouble.step === 'auth')
+    if (!read.ok) return stopWith(isEtcd ? read.trouble : explain(ETCD, endpoint, { trouble: null, greeting }, read.trouble))
+    steps.push(describe(endpoint, read.answer), describeMembers(endpoint, read.answer))
     return { steps, outcome: { ok: true, answer: answerOf(read.answer) } }
   } finally {
     member.close()

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { unknown } from '../../../../core/observation'
-import { addressOf, alarmsOf, saidBy, type EtcdAnswer } from './observation'
+import type { EtcdAnswer } from './answer'
+import { addressOf, alarmsOf, saidBy } from './observation'
 import type { EtcdMember, EtcdStatus } from './protocol'
 
 const status = (change: Partial<EtcdStatus> = {}): EtcdStatus => ({

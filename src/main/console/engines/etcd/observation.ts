@@ -1,25 +1,18 @@
 /** From one member's own answers to the record that every view is made of. Pure. */
 import type {
-  Alarm, GroupObservation, Lag, LogObservation, Measured, MemberClaim, PeerObservation, Position, Role,
+  Alarm, GroupObservation, Lag, LogObservation, Measured, MemberClaim, PeerObservation, Position, Reading, Role,
 } from '../../../../core/observation'
-import { isUnknown, unknown } from '../../../../core/observation'
+import { unknown } from '../../../../core/observation'
+import { isDialable } from '../admitted'
 import type { Answer } from '../engine'
 import type { KnownMember } from '../membership'
-import type { RaftStatus } from './progress'
-import { NO_LEADER, type EtcdMember, type EtcdStatus } from './protocol'
+import { logWith, NOT_REPORTED } from '../said'
+import type { EtcdAnswer } from './answer'
+import { availabilityOf, isUnstarted, quotaOf } from './availability'
+import { chartedIn } from './charts'
+import type { PeerStatus } from './metrics'
+import { NO_LEADER, type EtcdMember } from './protocol'
 import { readingsOf } from './rules'
-import type { Health } from './vitals'
-
-export interface EtcdAnswer {
-  readonly status: EtcdStatus
-  /** Null if it did not tell: a learner refuses to. */
-  readonly members: readonly EtcdMember[] | null
-  /** From /debug/vars, where it was asked and answered. */
-  readonly raft: RaftStatus | null
-  readonly rttMs: number
-  /** From /metrics. A probe does not ask for it. */
-  readonly health?: Health
-}
 
 const GROUP_ID = 'raft'
 
@@ -110,35 +103,82 @@ function membersOf(members: readonly EtcdMember[] | null): Measured<readonly Mem
   }))
 }
 
-export function answerOf(answer: EtcdAnswer): Answer {
-  const { header } = answer.status
-  return { clusterId: header.cluster_id, memberId: header.member_id, members: answer.members?.map(knownMember) ?? null, said: saidBy(answer) }
+/** A gRPC proxy lists itself, without an id, in place of the members. */
+export const isProxy = ({ members }: EtcdAnswer): boolean => members?.some(({ ID }) => ID === '0') === true
+
+/** An endpoint that stands for a member of unknown identity. Of its view only "no leader" can be placed. */
+function anonymous(answer: EtcdAnswer): Answer {
+  const isProxied = isProxy(answer)
+  const { groups: _groups, peerStatus: _peerStatus, readings = [], ...said } = saidBy({ ...answer, members: null })
+  const hasNoLeader = answer.status.leader === NO_LEADER && !isProxied
+  const group: GroupObservation = {
+    groupId: GROUP_ID, role: NOT_REPORTED, fence: NOT_REPORTED, leaderId: hasNoLeader ? null : NOT_REPORTED,
+    members: NOT_REPORTED, log: logWith({}), peers: [],
+  }
+  const why: Reading[] = isProxied ? [{ rule: 'etcd.proxy' }] : [...readings, { rule: 'etcd.members-unknown', about: null }]
+  return { clusterId: answer.status.header.cluster_id, memberId: null, members: null, said: { ...said, groups: [group], readings: why } }
 }
 
-export function saidBy(answer: EtcdAnswer): Answer['said'] {
-  const { status } = answer
-  const position = (value: bigint): Position => ({ unit: 'entries', lineage: status.header.cluster_id, value })
+export function answerOf(answer: EtcdAnswer, known: readonly KnownMember[] = []): Answer {
+  const { status: { header }, members } = answer
+  if (isProxy(answer) || (members === null && !known.some(({ id }) => id === header.member_id))) return anonymous(answer)
+  return { clusterId: header.cluster_id, memberId: header.member_id, members: members?.map(knownMember) ?? null, said: saidBy(answer, known) }
+}
+
+/** etcd keeps the metrics of removed peers, and has none of a member that never started. */
+function peerStatusIn({ members, health }: EtcdAnswer, known: readonly KnownMember[]): PeerStatus {
+  const ids = members?.map(({ ID }) => ID) ?? known.map(({ id }) => id)
+  return Object.fromEntries([
+    ...(members ?? []).filter(isUnstarted).map(({ ID }) => [ID, 'down'] as const),
+    ...Object.entries(health?.peerStatus ?? {}).filter(([id]) => ids.includes(id)),
+  ])
+}
+
+/** What limits the view of this member, and what is special about the members. */
+function noticesOf({ status, members, refusal, portWithoutMetrics }: EtcdAnswer): Reading[] {
+  return [
+    ...(members ?? []).filter(isUnstarted).map(({ ID }): Reading => ({ rule: 'etcd.member-unstarted', about: null, subject: ID })),
+    ...(status.isLearner ? [{ rule: 'etcd.learner' } as const] : []),
+    ...(refusal === undefined ? [] : [{ rule: `etcd.${refusal}`, about: null } as const]),
+    ...(portWithoutMetrics === undefined ? [] : [{ rule: 'etcd.no-metrics', detail: portWithoutMetrics } as const]),
+  ]
+}
+
+export function saidBy(answer: EtcdAnswer, known: readonly KnownMember[] = []): Answer['said'] {
+  const { status, raft, health } = answer
+  const { cluster_id: clusterId, member_id: memberId } = status.header
+  const position = (value: bigint): Position => ({ unit: 'entries', lineage: clusterId ?? GROUP_ID, value })
   const nameOf = (id: string): string => answer.members?.find((member) => member.ID === id)?.name ?? id
+  const { readings, ...availability } = availabilityOf(answer)
   const group: GroupObservation = {
     groupId: GROUP_ID,
     role: roleOf(answer),
-    fence: { kind: 'raft-term', value: status.raftTerm },
-    leaderId: status.leader === NO_LEADER ? null : status.leader,
+    fence: status.raftTerm === null ? NOT_REPORTED : { kind: 'raft-term', value: status.raftTerm },
+    ...(status.leader === null ? { leaderId: NOT_REPORTED, followsUnnamed: true } : { leaderId: status.leader === NO_LEADER ? null : status.leader }),
     members: membersOf(answer.members),
     log: logOf(answer, position),
     peers: peersOf(answer, position),
+    ...availability,
   }
-  const raftTerm = answer.raft?.term
+  const advertised = (answer.members?.map(knownMember) ?? known).find(({ id }) => id === memberId)?.addresses
+  // A known member has the endpoints that the user gave before those that it advertises.
+  const clientAddress = answer.members === null ? advertised?.at(-1) : advertised?.[0]
   return {
-    rttMs: answer.rttMs, reachability: 'ok', groups: [group], links: [], alarms: alarmsOf(status.errors, nameOf), version: status.version,
+    rttMs: answer.rttMs, reachability: 'ok', groups: [group], links: [], alarms: alarmsOf(status.errors, nameOf),
+    version: status.version === '' ? NOT_REPORTED : status.version,
     storage: {
-      usedBytes: status.dbSize,
+      usedBytes: status.dbSize === 0n ? NOT_REPORTED : status.dbSize,
       // 3.3 and older have neither field; proto3 then reads 0, which no database has.
       inUseBytes: status.dbSizeInUse === 0n ? unknown('not-supported') : status.dbSizeInUse,
-      quotaBytes: status.dbSizeQuota === 0n ? answer.health?.quotaBytes ?? unknown('not-reported') : status.dbSizeQuota,
+      quotaBytes: quotaOf(answer) ?? NOT_REPORTED,
     },
-    ...(answer.health && { vitals: answer.health.vitals, readings: readingsOf(answer.health.vitals) }),
+    peerStatus: peerStatusIn(answer, known),
+    readings: [...readings, ...noticesOf(answer), ...readingsOf(health?.vitals ?? {})],
+    ...(clientAddress !== undefined && isDialable(clientAddress) && { clientAddress }),
+    ...((raft?.leadtransferee ?? NO_LEADER) !== NO_LEADER && { isSwitchingOver: true }),
+    ...(health && { vitals: health.vitals }),
+    ...(health?.metrics && { metrics: chartedIn(health.metrics) }),
     // Raft's own term can be ahead of the term Status tells, which is that of the last applied entry.
-    extras: { etcdClusterId: status.header.cluster_id, ...(raftTerm === undefined || isUnknown(raftTerm) ? {} : { raftStateTerm: raftTerm }) },
+    extras: { ...(clusterId !== null && { etcdClusterId: clusterId }), ...(raft && { raftStateTerm: raft.term }) },
   }
 }

@@ -5,7 +5,12 @@
 import * as v from 'valibot'
 
 const index = v.pipe(v.string(), v.regex(/^\d{1,20}$/), v.transform((text) => BigInt(text)))
+const id = v.pipe(v.string(), v.regex(/^[0-9a-f]{1,16}$/))
 const raftStatusSchema = v.object({
+  id: v.optional(id),
+  lead: v.optional(id),
+  /** The member to which the leader hands over; '0' if there is none. */
+  leadtransferee: v.optional(id),
   raftState: v.string(),
   term: index,
   progress: v.optional(v.record(v.string(), v.object({ match: index, next: index, state: v.string() })), {}),

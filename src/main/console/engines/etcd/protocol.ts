@@ -93,11 +93,13 @@ export const statusSchema = v.object({
 export type EtcdStatus = v.InferOutput<typeof statusSchema>
 
 export const memberListSchema = v.object({
-  header,
+  /** A gRPC proxy sends none, and lists itself in place of the members. */
+  header: v.nullable(header),
   members: v.array(v.object({ ID: hexId, name: v.string(), peerURLs: v.array(v.string()), clientURLs: v.array(v.string()),
     isLearner: v.boolean() })),
 })
-export type EtcdMember = v.InferOutput<typeof memberListSchema>['members'][number]
+export type MemberList = v.InferOutput<typeof memberListSchema>
+export type EtcdMember = MemberList['members'][number]
 
 export const authenticateSchema = v.object({ token: v.string() })
 

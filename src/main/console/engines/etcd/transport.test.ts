@@ -66,7 +66,7 @@ describe('/debug/vars', () => {
     const text = '{"cmdline":["etcd"],"memstats":{"a":{"b":1}},"raft.status":{"id":"8e","term":18446744073709551615,"raftState":"StateLeader",'
       + '"progress":{"8e":{"match":9007199254740993,"next":9007199254740994,"state":"StateReplicate"}},"leadtransferee":"0"},"z":1}'
     expect(parseDebugVars(text)).toEqual({
-      raftState: 'StateLeader', term: 18446744073709551615n,
+      id: '8e', leadtransferee: '0', raftState: 'StateLeader', term: 18446744073709551615n,
         progress: { '8e': { match: 9007199254740993n, next: 9007199254740994n, state: 'StateReplicate' } },
     })
   })
