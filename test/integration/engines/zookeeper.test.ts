@@ -40,7 +40,6 @@ describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
     await watched.untilFiring('node-failed')
     cluster.servers.restart(leader)
     await watched.untilWell()
-    // An election, and the return of a server, take long enough for an alert only on a busy machine.
-    expect((await watched.firedSince(stoppedAtMs)).filter((code) => code !== 'no-leader' && code !== 'members-disagree')).toEqual(['node-failed'])
+    expect(await watched.firedSince(stoppedAtMs)).toEqual(['node-failed'])
   })
 })

@@ -45,7 +45,7 @@ describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
   test('an observer does not vote; a hung follower falls out of step; zxids of two epochs give no lag; the leader is removed', async () => {
     const cluster = await started({ words: '*', hasObserver: true })
     const watched = await watch({ ...cluster.target(), endpoints: [cluster.endpointOf('server.4')] })
-    const { moment } = await watched.untilSeen('four servers', ({ sentence, moment: { observations } }) => sentence.endsWith('3 of 3 voters agree; can lose 1.') && observations.length === 4)
+    const { moment } = await watched.untilSeen('four servers', ({ sentence, moment: { observations } }) => sentence.endsWith('3 of 3 voters agree; can lose 1. server.4 is an observer, and does not vote.') && observations.length === 4)
     expect([moment.expected.map(({ voter }) => voter), moment.observations.find(({ name }) => name === 'server.4')?.groups[0]?.role]).toEqual([[true, true, true, false], 'observer'])
 
     const [first, [follower = '']] = [await cluster.leader(), await cluster.followers()]

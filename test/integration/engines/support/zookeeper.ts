@@ -22,6 +22,12 @@ export interface ZooKeeperOptions {
   readonly isStatic?: boolean
   /** A fourth server only observes. */
   readonly hasObserver?: boolean
+  /** One server without an ensemble. */
+  readonly isStandalone?: boolean
+  /** Further lines of zoo.cfg. They come last, and so replace earlier ones. */
+  readonly settings?: readonly string[]
+  /** System properties, as `name=value`. */
+  readonly properties?: readonly string[]
   /** Each server also takes TLS, at a port that the configuration does not tell. */
   readonly tls?: EtcdFiles
   /** Where a server reaches the quorum port of another one. Left out: directly. */
@@ -42,7 +48,7 @@ export class ZooKeeperCluster {
   static async start(options: ZooKeeperOptions = { words: 'srvr,mntr,conf' }): Promise<ZooKeeperCluster> {
     const cluster = new ZooKeeperCluster()
     try {
-      for (const id of options.hasObserver === true ? [1, 2, 3, 4] : [1, 2, 3]) {
+      for (const id of options.isStandalone === true ? [1] : options.hasObserver === true ? [1, 2, 3, 4] : [1, 2, 3]) {
         const [client = 0, secure = 0, quorum = 0, election = 0] = await freePorts(4)
         const shared = options.isStatic === true ? cluster.members[0]?.ports : undefined
         cluster.members.push({
@@ -51,12 +57,16 @@ export class ZooKeeperCluster {
         })
       }
       for (const member of cluster.members) await cluster.#start(member, options)
-      await until('all servers to serve', PATIENCE_MS, async () => (await cluster.#modes()).every((mode) => mode !== undefined))
+      await cluster.ready()
     } catch (error) {
       await cluster.close()
       throw error
     }
     return cluster
+  }
+
+  async ready(): Promise<void> {
+    await until('all servers to serve', PATIENCE_MS, async () => (await this.#modes()).every((mode) => mode !== undefined && mode !== 'read-only'))
   }
 
   endpointOf(name: string, port: 'client' | 'secure' = 'client'): string {
@@ -79,6 +89,16 @@ export class ZooKeeperCluster {
   /** Runs one command of zkCli. */
   cli(name: string, ...command: readonly string[]): Promise<string> {
     return this.servers.run([...JAVA, 'org.apache.zookeeper.ZooKeeperMain', '-server', this.endpointOf(name), ...command])
+  }
+
+  /** Creates a znode under `parent` with zkCli, at a server that serves if there is one. Gives up after some seconds. */
+  async canCreateUnder(parent: string): Promise<boolean> {
+    const serving = await Promise.any(this.members.map(async ({ name }) => {
+      if (!(await this.say(name, 'srvr')).includes('Mode: ')) throw new Error(`${name} does not serve`)
+      return name
+    })).catch(() => 'server.1')
+    const cli = [...JAVA, 'org.apache.zookeeper.ZooKeeperMain', '-server', this.endpointOf(serving)]
+    return this.servers.run(['timeout', '8', ...cli, 'create', '-s', `${parent}/written-`]).then(() => true, () => false)
   }
 
   leader(): Promise<string> {
@@ -106,7 +126,7 @@ export class ZooKeeperCluster {
     return Promise.all(this.members.map(async ({ name }) => /^Mode: (\S+)/m.exec(await this.say(name, 'srvr'))?.[1]))
   }
 
-  async #start(own: Server, { words, isStatic = false, tls, through }: ZooKeeperOptions): Promise<void> {
+  async #start(own: Server, { words, isStatic = false, isStandalone = false, settings = [], properties = [], tls, through }: ZooKeeperOptions): Promise<void> {
     const folder = this.servers.folder(own.name)
     this.servers.file(`${own.name}/myid`, own.name.replace('server.', ''))
     const lineOf = async ({ name, host, type, ports }: Server): Promise<string> => {
@@ -118,13 +138,13 @@ export class ZooKeeperCluster {
       // A server is given up after 10 s of silence.
       'tickTime=500', 'initLimit=60', 'syncLimit=20', `dataDir=${folder}`, 'preAllocSize=1024', 'admin.enableServer=false', 'skipACL=yes', `reconfigEnabled=${String(!isStatic)}`,
       ...(words === undefined ? [] : [`4lw.commands.whitelist=${words}`]),
-      ...(isStatic ? [`clientPortAddress=${own.host}`, `clientPort=${own.ports.client}`] : []),
+      ...(isStatic || isStandalone ? [`clientPortAddress=${own.host}`, `clientPort=${own.ports.client}`] : []),
       ...(tls === undefined ? [] : [
         `secureClientPortAddress=${own.host}`, `secureClientPort=${own.ports.secure}`, 'serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory',
         `ssl.keyStore.location=${keys ?? ''}`, `ssl.trustStore.location=${tls.ca}`, 'ssl.hostnameVerification=false',
       ]),
-      ...await Promise.all(this.members.map(lineOf)),
+      ...await Promise.all(isStandalone ? [] : this.members.map(lineOf)), ...settings,
     ].join('\n'))
-    this.servers.start(own.name, [...JAVA, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', configuration])
+    this.servers.start(own.name, [...JAVA, ...properties.map((each) => `-D${each}`), 'org.apache.zookeeper.server.quorum.QuorumPeerMain', configuration])
   }
 }

@@ -66,3 +66,10 @@ test.each([
 ])('what cannot be used is told: %#', async (told, trouble) => {
   expect(await (await serverWith(told)).ask()).toMatchObject({ trouble })
 })
+
+test('a follower whose leader hangs gives no session, and answers all the same', async () => {
+  const member = await memberPlayedBy(connect, onTestFinished, (part, socket) => {
+    if (part.length === 4) socket.end(String(part) === 'srvr' ? FOLLOWER : notAllowed(String(part)))
+  })
+  expect(await member.ask(PATIENCE_MS, [])).toMatchObject({ answer: { said: { groups: [{ role: 'follower', followsUnnamed: true }] } } })
+})

@@ -1,4 +1,5 @@
 /** Asks one server: four-letter words, and a session where `conf` is not allowed. */
+import { setTimeout as delay } from 'node:timers/promises'
 import { orAfter } from '../../time/or-after'
 import type { Answer } from '../engine'
 import type { Line } from '../line'
@@ -6,29 +7,36 @@ import type { KnownMember } from '../membership'
 import { everyFewRounds } from '../paced'
 import { timed } from '../said'
 import { driverOf, type Session } from '../session'
+import { Stalls } from '../stalls'
 import { noRights, tooOld, TroubleError } from '../trouble'
 import { Client } from './client'
 import { ZOOKEEPER } from './description'
-import { answerOf, COUNTERS, FIGURES, notServing, type Told } from './observation'
-import { configurationOf, isNotServing, isRefused, monitorOf, statusOf, type Configuration, type Status } from './words'
+import { afterReading, answeredIn, NOT_MONITORED } from './monitor'
+import { answerOf, withoutConfiguration } from './observation'
+import { configurationOf, isNotServing, isRefused, statusOf, type Configuration, type Status } from './words'
 
 /** `mntr` has 500 lines. */
 const MONITOR_INTERVAL_MS = 1_500
 const REFUSED_RETRY_MS = 60_000
-/** A new session needs the leader. A server that has told its configuration before does not seem to hang because its leader does. */
-const SESSION_PATIENCE_MS = 500
+/** A new session needs the leader. A server must not seem to hang because its leader does, so a round waits only this long for one. */
+const SESSION_PATIENCE_MS = { first: 1_000, later: 500 } as const
+/** How much longer a single look waits for the first session. */
+const SLOW_SESSION_MS = 3_000
 const TOO_OLD = /^([0-2]\.|3\.[0-4]\.)/
+
+const hasWork = ({ mode, figures }: Status): boolean => (mode === 'leader' || mode === 'standalone') && (figures.get('Outstanding') ?? 0) > 0
 
 class ServerSession implements Session {
   readonly #line: Line
   readonly #refusedAtMs = new Map<string, number>()
-  #monitored: Pick<Told, 'figures' | 'rates'> & { readonly atMs: number } = { figures: new Map(), rates: new Map(), atMs: -Infinity }
+  #monitored = NOT_MONITORED
+  readonly #stalls = new Stalls()
   readonly #isMonitorDue = everyFewRounds()
   readonly #isConfigurationDue = everyFewRounds('rarely')
   /** The configuration of the last round; null if that round gave none. */
   #told: Configuration | null = null
   #client: Client | null = null
-  #mode: Status['mode'] | null = null
+  #status: Status | null = null
   #reading: Promise<Configuration> | null = null
   #lastRead: Configuration | null = null
 
@@ -40,22 +48,31 @@ class ServerSession implements Session {
     const { endpoint, access } = this.#line
     const { value: srvr, rttMs } = await timed(() => this.#say('srvr'))
     const asked = { endpoint, isSecure: access.tls !== null, known, rttMs }
-    const [before, lastRead] = [this.#told, this.#lastRead]
+    const [before, lastRead, wasReading] = [this.#told, this.#lastRead, this.#reading !== null]
     this.#told = null
-    if (isNotServing(srvr)) return notServing(asked)
+    if (isNotServing(srvr)) return withoutConfiguration(asked, null)
     if (isRefused(srvr)) throw new TroubleError(noRights(endpoint, 'the word srvr', '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg'))
     const status = statusOf(srvr)
     if (TOO_OLD.test(status.version)) throw new TroubleError(tooOld(endpoint, ZOOKEEPER, status.version, '3.5'))
     const repeated = !this.#isConfigurationDue(known, status.mode, status.epoch) && status.mode !== 'leader' ? before : null
-    const [configuration] = await Promise.all([status.mode === 'standalone' ? null : repeated ?? this.#configuration(), this.#monitor(status)])
-    if (configuration === 'not-serving') return notServing(asked)
+    const [configuration] = await Promise.all([status.mode === 'standalone' ? null : repeated ?? this.#configuration(status), this.#monitor(status)])
+    if (configuration === 'not-serving') return withoutConfiguration(asked, null)
+    if (configuration === 'no-session') {
+      const slow = wasReading ? null : this.#reading?.then(() => undefined, () => undefined)
+      return { ...withoutConfiguration(asked, status), ...(slow && { moreToTell: orAfter(slow, SLOW_SESSION_MS, undefined) }) }
+    }
     // If the reading was too slow, the last one stands in for this round only.
     this.#told = repeated === null && configuration === lastRead ? null : configuration
-    const { figures, rates } = this.#monitored
+    const monitored = { ...this.#monitored, figures: new Map([...this.#monitored.figures, ...status.figures]) }
+    const answered = hasWork(status) ? answeredIn(monitored) : null
+    const { ids, recheckInMs } = this.#stalls.after(new Map(answered === null ? [] : [[endpoint, status.counter + answered]]), performance.now())
     const answer = answerOf(asked, {
-      status, configuration, figures: new Map([...figures, ...status.figures]), rates, refusedWords: [...this.#refusedAtMs.keys()].sort(), certificateEndsAtMs: this.#line.certificateEndsAtMs,
+      status, configuration, monitored, isStalled: ids.size > 0, refusedWords: [...this.#refusedAtMs.keys()].sort(), certificateEndsAtMs: this.#line.certificateEndsAtMs,
     })
-    return { ...answer, ...(configuration && { membersVersion: configuration.ensemble.version }), ...(repeated && { repeatsMembers: true }) }
+    return {
+      ...answer, ...(configuration && { membersVersion: configuration.ensemble.version }), ...(repeated && { repeatsMembers: true }),
+      ...(recheckInMs !== null && { moreToTell: delay(recheckInMs) }),
+    }
   }
 
   close(): void {
@@ -86,24 +103,25 @@ class ServerSession implements Session {
   }
 
   async #monitor(status: Status): Promise<void> {
-    const [before, atMs] = [this.#monitored, performance.now()]
-    const isSameRole = status.mode === this.#mode
-    this.#mode = status.mode
-    if ((!this.#isMonitorDue() || atMs - before.atMs < MONITOR_INTERVAL_MS) && isSameRole) return
-    const figures = new Map([...monitorOf(await this.#sayIfAllowed('mntr'), FIGURES), ...status.figures])
-    const rates = COUNTERS.map((name) => [name, Math.round(((figures.get(name) ?? NaN) - (before.figures.get(name) ?? NaN)) * 1_000 / (atMs - before.atMs))] as const)
-    // Counters begin again after each election.
-    this.#monitored = { figures, rates: new Map(rates.filter(([, rate]) => rate >= 0)), atMs }
+    const [before, atMs] = [this.#status, performance.now()]
+    this.#status = status
+    // Only a fresh count of answers tells a stall from a stream of reads.
+    const isDue = this.#isMonitorDue() || (hasWork(status) && status.counter === before?.counter)
+    if ((!isDue || atMs - this.#monitored.atMs < MONITOR_INTERVAL_MS) && status.mode === before?.mode) return
+    this.#monitored = afterReading(this.#monitored, await this.#sayIfAllowed('mntr'), status.figures, atMs)
   }
 
-  async #configuration(): Promise<Configuration | 'not-serving'> {
+  async #configuration({ mode }: Status): Promise<Configuration | 'not-serving' | 'no-session'> {
     const conf = await this.#sayIfAllowed('conf')
     if (isNotServing(conf)) return 'not-serving'
     const told = configurationOf(conf)
     if (told !== null) return told
     const last = this.#lastRead
     this.#reading ??= this.#readZnode().finally(() => { this.#reading = null })
-    return last === null ? this.#reading : orAfter(this.#reading.catch(() => last), SESSION_PATIENCE_MS, last)
+    const instead = last ?? 'no-session'
+    // A read-only server gives sessions only with localSessionsEnabled.
+    const reading = last === null && mode !== 'read-only' ? this.#reading : this.#reading.catch(() => instead)
+    return orAfter(reading, SESSION_PATIENCE_MS[last === null ? 'first' : 'later'], instead)
   }
 
   async #readZnode(): Promise<Configuration> {

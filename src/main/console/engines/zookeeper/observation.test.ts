@@ -2,16 +2,18 @@ import { expect, test } from 'vitest'
 import { played, type Answers } from '../played.fixture'
 import { conf, DYNAMIC, mntr, srvr, STATIC } from './answers.fixture'
 import { ZOOKEEPER } from './description'
-import { answerOf, FIGURES, notServing } from './observation'
+import { afterReading, NOT_MONITORED } from './monitor'
+import { answerOf, withoutConfiguration } from './observation'
 import { configurationOf, ensembleOf, monitorOf, statusOf } from './words'
 
-function server(id: number | string, mode: string, zxid = '0x100000002', { membership = DYNAMIC, monitor = '', isSecure = false } = {}): Answers[string] {
+function server(id: number | string, mode: string, zxid = '0x100000002', { membership = DYNAMIC, monitor = '', earlier = '', isSecure = false, isStalled = false } = {}): Answers[string] {
   const status = statusOf(srvr(mode, zxid))
+  const monitored = afterReading(afterReading(NOT_MONITORED, earlier, status.figures, 0), monitor, status.figures, 2_000)
   return (endpoint, known) => answerOf({ endpoint, known, isSecure, rttMs: 1 }, {
-    status, configuration: mode === 'standalone' ? null : configurationOf(conf(id, membership)), figures: new Map([...monitorOf(monitor, FIGURES), ...status.figures]), rates: new Map(), refusedWords: [], certificateEndsAtMs: Infinity,
+    status, configuration: mode === 'standalone' ? null : configurationOf(conf(id, membership)), monitored, isStalled, refusedWords: [], certificateEndsAtMs: Infinity,
   })
 }
-const looking: Answers[string] = (endpoint, known) => notServing({ endpoint, known, isSecure: false, rttMs: 1 })
+const looking: Answers[string] = (endpoint, known) => withoutConfiguration({ endpoint, known, isSecure: false, rttMs: 1 }, null)
 const ensemble = (options = {}, port = 2181): Answers =>
   ({ [`zk1:${port}`]: server(1, 'follower', undefined, options), [`zk2:${port}`]: server(2, 'follower', undefined, options), [`zk3:${port}`]: server(3, 'leader', undefined, options) })
 const WELL = 'Writes go on. server.3 leads (epoch 1). 3 of 3 voters agree; can lose 1.'
@@ -64,7 +66,7 @@ test('at first sight such a server stands under its address, or is the member on
 test('an observer does not vote', async () => {
   const membership = DYNAMIC.replace('version', 'server.4=[::1]:2888:3888|zk4:2888:3888:observer;[0:0:0:0:0:0:0:0]:2184\nversion')
   const seen = await played(ZOOKEEPER, 'zk1:2181')({ ...ensemble({ membership }), '[::1]:2184': server(4, 'observer', undefined, { membership }) })
-  expect([seen.text, seen.topology.nodes[3]]).toMatchObject([WELL, { role: 'observer', voter: false }])
+  expect([seen.text, seen.topology.nodes[3]]).toMatchObject([`${WELL} server.4 is an observer, and does not vote.`, { role: 'observer', voter: false }])
 })
 
 test('a server that comes back standalone is no second leader', async () => {
@@ -82,7 +84,7 @@ test('no part of an answer passes for the whole', () => {
   const whole = srvr('follower', '0x100000002')
   for (let length = 0; length < whole.length; length += 1) expect(() => statusOf(whole.slice(0, length))).toThrow()
   for (let length = 0; length <= DYNAMIC.indexOf('version=') + 'version='.length; length += 1) expect(() => ensembleOf(DYNAMIC.slice(0, length))).toThrow()
-  expect(monitorOf('zk_watch_count\t12', FIGURES).size).toBe(0)
+  expect(monitorOf('zk_watch_count\t12', ['watch_count']).size).toBe(0)
 })
 
 test('a wiped ensemble at the same addresses is noticed, and a restart is not taken for one', async () => {
@@ -98,4 +100,60 @@ test('a wiped ensemble at the same addresses is noticed, and a restart is not ta
   const { codes, text } = await twice('0x100000000', '0x0')
   expect(codes).toEqual(['zookeeper.went-back'])
   expect(text).toContain('The cluster was wiped or restored, or another cluster answers at its addresses: server.3 went back (zxid 0x300000000 → zxid 0x100000000)')
+})
+
+const withLeader = (options: Parameters<typeof server>[3]) => played(ZOOKEEPER, 'zk1:2181')({ ...ensemble(), 'zk3:2181': server(3, 'leader', undefined, options) })
+const quota = (kind: string, usage: number, errors = 0): string => `${mntr(2)}zk_shop_quota_${kind}_limit_per_namespace\t100
+zk_shop_quota_${kind}_usage_per_namespace\t${usage}
+${errors > 0 ? `zk_shop_quota_exceeded_error_per_namespace\t${errors}\n` : ''}`
+
+test.each([
+  ['has room', quota('count', 99), quota('count', 99), 'accepted'],
+  ['is soft and exceeded', quota('count', 101), quota('count', 101), 'accepted'],
+  ['refused a write long ago', quota('bytes', 90, 1), quota('bytes', 90, 1), 'accepted'],
+  ['is used up', quota('count', 100), quota('count', 100), 'unknown'],
+  ['has just refused its first write', quota('bytes', 90), quota('bytes', 90, 1), 'partial'],
+  ['was lowered below the usage', quota('count', 101, 1), quota('count', 101, 1), 'partial'],
+])('a quota that %s', async (_, earlier, monitor, writes) => {
+  expect(await withLeader({ earlier, monitor })).toMatchObject({ writes, codes: writes === 'accepted' ? [] : [`zookeeper.quota-${writes === 'partial' ? 'exceeded' : 'reached'}`] })
+})
+
+test('a leader that throttles puts writes in doubt, and one that is stalled refuses them', async () => {
+  const throttled = (count: number): string => `${mntr(2)}zk_throttled_ops\t${count}\n`
+  expect(await withLeader({ earlier: throttled(3), monitor: throttled(3) })).toMatchObject({ writes: 'accepted' })
+  expect(await withLeader({ earlier: throttled(3), monitor: throttled(4) })).toMatchObject({ writes: 'unknown', codes: ['zookeeper.throttled'] })
+  expect(await withLeader({ isStalled: true })).toMatchObject({ writes: 'refused', codes: ['zookeeper.stalled'] })
+})
+
+test('the leader shows which followers it is in touch with', async () => {
+  const sent = (synced: number, first: number, second: number): string =>
+    `${mntr(synced)}zk_cnt_1_learner_handler_qp_size\t${first}\nzk_cnt_2_learner_handler_qp_size\t${second}\n`
+  const peersAfter = async (monitor: string) => (await withLeader({ earlier: sent(2, 4, 4), monitor })).moment.observations[2]?.peerStatus
+  expect(await peersAfter(sent(2, 4, 4))).toEqual({ 1: 'up', 2: 'up' })
+  expect(await peersAfter(sent(1, 4, 8))).toEqual({ 1: 'down', 2: 'up' })
+  expect(await peersAfter(sent(1, 6, 8))).toEqual({})
+  expect(await peersAfter('')).toEqual({})
+})
+
+test('a follower whose data has diverged does not count', async () => {
+  const monitor = 'zk_digest_mismatches_count\t1\n'
+  expect(await played(ZOOKEEPER, 'zk1:2181')({ ...ensemble(), 'zk1:2181': server(1, 'follower', undefined, { monitor }) })).toMatchObject({ margin: { canLose: 0 } })
+})
+
+test('weights decide the margin and the quorum, and a server of weight 0 is no voter', async () => {
+  const membership = DYNAMIC.replace('version', 'group.1=1:2:3\nweight.1=0\nweight.2=1\nweight.3=2\nversion')
+  const look = played(ZOOKEEPER, 'zk1:2181')
+  const whole = await look(ensemble({ membership }))
+  expect(whole).toMatchObject({ state: 'quorate', margin: { voters: 2, canLose: 0 }, text: expect.stringContaining('server.1 has weight 0') as string })
+  expect(await look({ 'zk3:2181': server(3, 'leader', undefined, { membership }) })).toMatchObject({ writes: 'accepted' })
+  expect(await look({ 'zk1:2181': looking, 'zk2:2181': looking })).toMatchObject({ writes: 'refused' })
+})
+
+test('one server that serves no requests proves no outage of an ensemble that was never seen', async () => {
+  expect(await played(ZOOKEEPER, 'zk1:2181')({ 'zk1:2181': looking })).toMatchObject({ writes: 'unknown' })
+})
+
+test('a server in read-only mode takes no writes', async () => {
+  const seen = await played(ZOOKEEPER, 'zk1:2181')({ 'zk1:2181': server(1, 'read-only') })
+  expect(seen).toMatchObject({ writes: 'refused', codes: expect.arrayContaining(['zookeeper.read-only']) as string[] })
 })

@@ -1,8 +1,13 @@
-/** The example alerts of ZooKeeper's Monitor Guide that no rule of Quorate covers already. Limits that healthy ensembles often pass only inform. */
+/**
+ * The example alerts of ZooKeeper's Monitor Guide that no rule of Quorate covers already, layouts, and reasons for refused writes.
+ * Limits that healthy ensembles often pass only inform.
+ */
 import type { EngineRule } from '../../../../contract/engines'
 import { wentBackRule } from '../went-back'
 
 const PUBLISHED = { pendingForMs: 60_000, source: 'ZooKeeper, Monitor Guide' }
+const OWN = { limit: null, source: 'Quorate' } as const
+const LAYOUT = { ...OWN, severity: 'info', pendingForMs: 60_000, isLayout: true } as const
 
 export const RULES: readonly EngineRule[] = [{
   code: 'zookeeper.znodes', severity: 'warning', limit: { value: 1_000_000, unit: 'count' }, ...PUBLISHED,
@@ -149,15 +154,129 @@ export const RULES: readonly EngineRule[] = [{
     },
   },
 }, {
-  code: 'zookeeper.weighted', severity: 'info', limit: null, pendingForMs: 60_000, source: 'Quorate',
+  code: 'zookeeper.stalled', severity: 'critical', pendingForMs: 2_000, ...OWN,
   words: {
     en: {
-      title: 'Quorums by groups and weights', says: 'The ensemble decides by groups and weights, but Quorate counts a plain majority.',
-      cause: 'The configuration has group and weight lines.', advice: 'Do not rely on the margin. Count the weights in each group.',
+      title: 'Leader makes no progress', says: 'Requests wait at {name}, which has answered none for seconds.',
+      cause: 'The disk of its transaction log hangs, or no quorum acknowledges its proposals.',
+      advice: 'Look at the disk of dataLogDir, then at the followers. Take a thread dump before you restart the server.',
     },
     'zh-CN': {
-      title: '按分组和权重决定法定人数', says: '该集群按分组和权重决策，但 Quorate 按简单多数计算。',
-      cause: '配置中含有 group 和 weight 行。', advice: '不要依赖余量。请按各组的权重计算。',
+      title: '领导者没有进展', says: '请求在 {name} 上等待，它已有数秒未应答任何请求。',
+      cause: '其事务日志所在的磁盘卡住，或没有法定人数确认它的提案。',
+      advice: '先查看 dataLogDir 所在的磁盘，再查看跟随者。重启服务器之前请先保存线程转储。',
+    },
+  },
+}, {
+  code: 'zookeeper.quota-exceeded', severity: 'warning', stopsSomeWrites: true, pendingForMs: 0, ...OWN,
+  words: {
+    en: {
+      title: 'Quota refuses writes', says: 'A hard quota under {subject} refuses writes there.',
+      cause: 'The znodes or bytes under that path have reached their limit, and enforceQuota is set.',
+      advice: 'Show the quota with listquota. Delete znodes there, or raise it with setquota.',
+    },
+    'zh-CN': {
+      title: '配额拒绝写入', says: '{subject} 下的硬配额正在拒绝该路径下的写入。',
+      cause: '该路径下的 znode 数或字节数已达上限，且启用了 enforceQuota。',
+      advice: '用 listquota 查看配额。删除该路径下的 znode，或用 setquota 调高配额。',
+    },
+  },
+}, {
+  code: 'zookeeper.quota-reached', severity: 'warning', pendingForMs: 1_000, ...OWN,
+  words: {
+    en: {
+      title: 'Quota reached', says: 'A quota under {subject} is used up. If it is a hard one, writes there are refused.',
+      cause: 'With enforceQuota, ZooKeeper refuses a write that would exceed a hard quota of znodes or bytes. Other paths take writes.',
+      advice: 'Show the quota with listquota. Delete znodes there, or raise it with setquota.',
+    },
+    'zh-CN': {
+      title: '配额已用尽', says: '{subject} 下的配额已用尽。如果是硬配额，该路径下的写入会被拒绝。',
+      cause: '启用 enforceQuota 后，ZooKeeper 会拒绝超出 znode 数或字节数硬配额的写入。其他路径仍可写入。',
+      advice: '用 listquota 查看配额。删除该路径下的 znode，或用 setquota 调高配额。',
+    },
+  },
+}, {
+  code: 'zookeeper.throttled', severity: 'warning', pendingForMs: 1_000, ...OWN,
+  words: {
+    en: {
+      title: 'Requests are throttled', says: '{name} has just refused requests that had waited too long.',
+      cause: 'It is overloaded, and refuses what waits longer than zookeeper.throttled_op_wait_time.',
+      advice: 'Look at its disk, and at the clients that send most.',
+    },
+    'zh-CN': {
+      title: '请求被限流', says: '{name} 刚刚拒绝了等待过久的请求。',
+      cause: '它已过载，会拒绝等待时间超过 zookeeper.throttled_op_wait_time 的请求。',
+      advice: '查看它的磁盘，以及发送请求最多的客户端。',
+    },
+  },
+}, {
+  code: 'zookeeper.read-only', severity: 'info', pendingForMs: 5_000, isEffect: true, ...OWN,
+  words: {
+    en: {
+      title: 'Read-only mode', says: '{name} is in read-only mode: it refuses writes, and its reads may be stale.',
+      cause: 'It has lost the quorum, and readonlymode.enabled is set.',
+      advice: 'Bring the other servers back, or repair its links to them.',
+    },
+    'zh-CN': {
+      title: '只读模式', says: '{name} 处于只读模式：它拒绝写入，读到的数据可能已过时。',
+      cause: '它已失去法定人数，且设置了 readonlymode.enabled。',
+      advice: '恢复其他服务器，或修复它到这些服务器的链路。',
+    },
+  },
+}, {
+  code: 'zookeeper.weighted', ...LAYOUT,
+  words: {
+    en: {
+      title: 'Quorums by groups and weights', says: 'The ensemble decides by groups and weights.',
+      cause: 'The configuration has group and weight lines.',
+      advice: 'The margin holds for the worst choice of servers. More of the light ones may fail.',
+    },
+    'zh-CN': {
+      title: '按分组和权重决定法定人数', says: '该集群按分组和权重决策。',
+      cause: '配置中含有 group 和 weight 行。',
+      advice: '余量按最坏的服务器组合计算；权重较小的服务器可以多失去几台。',
+    },
+  },
+}, {
+  code: 'zookeeper.no-weight', ...LAYOUT,
+  words: {
+    en: {
+      title: 'Server without weight', says: '{name} has weight 0, so it neither votes nor leads.',
+      cause: 'The configuration gives it weight 0.',
+      advice: 'To make it count, give it a weight.',
+    },
+    'zh-CN': {
+      title: '权重为 0 的服务器', says: '{name} 的权重为 0，因此既不投票也不会成为领导者。',
+      cause: '配置中它的权重为 0。',
+      advice: '如需让它计入法定人数，请为它设置权重。',
+    },
+  },
+}, {
+  code: 'zookeeper.observer', ...LAYOUT,
+  words: {
+    en: {
+      title: 'Observer', says: '{name} is an observer, and does not vote.',
+      cause: 'The configuration lists it as an observer.',
+      advice: 'To make it a voter, reconfigure it as a participant.',
+    },
+    'zh-CN': {
+      title: '观察者', says: '{name} 是观察者，不参与投票。',
+      cause: '配置把它列为 observer。',
+      advice: '如需让它投票，请把它重新配置为 participant。',
+    },
+  },
+}, {
+  code: 'zookeeper.standalone', ...LAYOUT,
+  words: {
+    en: {
+      title: 'Standalone mode', says: 'The server runs in standalone mode.',
+      cause: 'Its configuration lists no other server.',
+      advice: 'To survive a failure, run an ensemble of three.',
+    },
+    'zh-CN': {
+      title: '单机模式', says: '该服务器以单机模式运行。',
+      cause: '它的配置中没有其他服务器。',
+      advice: '如需容忍故障，请运行三台服务器的集群。',
     },
   },
 }, wentBackRule('zookeeper')]

@@ -21,6 +21,8 @@ export interface Server {
   /** The host and port at which the other servers reach it. */
   readonly host: string
   readonly quorumPort: string
+  readonly isObserver: boolean
+  /** A participant whose weight is not 0. Only a voter counts toward a quorum, or can be elected. */
   readonly voter: boolean
   /** Its endpoint for clients; null if the configuration does not tell it. */
   readonly endpoint: string | null
@@ -30,8 +32,8 @@ export interface Ensemble {
   readonly servers: readonly Server[]
   /** The zxid of the configuration in hexadecimal. */
   readonly version: string
-  /** Quorums are made of groups and weights. */
-  readonly isWeighted: boolean
+  /** For each group that has any weight, the weights of its voters by their ids. Null: a plain majority decides. */
+  readonly groups: readonly Readonly<Record<string, number>>[] | null
 }
 
 export interface Configuration {
@@ -55,7 +57,7 @@ export function statusOf(answer: string): Status {
   return { version, mode, epoch: BigInt(zxid) >> 32n, counter: BigInt.asUintN(32, BigInt(zxid)), figures }
 }
 
-/** The wanted numbers among the 500 of `mntr`, by their names without `zk_`. */
+/** The numbers among the 500 of `mntr` that fit a pattern of `wanted`, by their names without `zk_`. */
 export const monitorOf = (answer: string, wanted: readonly string[]): ReadonlyMap<string, number> =>
   figuresIn(answer, new RegExp(String.raw`^zk_(${wanted.join('|')})\t(\d{1,19}(?:\.\d{1,9})?)\r?\n`, 'gm'))
 
@@ -64,10 +66,13 @@ const HOST = String.raw`\[[0-9a-fA-F:.%]{2,64}\]|[\w.-]{1,253}`
 const SERVER = new RegExp(String.raw`^server\.(\d{1,19})=(${HOST}):(\d{1,5})[^;]*:(participant|observer)(?:;(?:(${HOST}):)?(\d{1,5}))?`)
 const ANY_ADDRESS = /^(0\.0\.0\.0|\[[0:]+\])$/
 
-function serverOf(line: string): Server {
+function serverOf(line: string, weights: ReadonlyMap<string, number>): Server {
   const [, id, host = '', quorumPort = '', type, clientHost = host, clientPort] = SERVER.exec(line) ?? []
   if (id === undefined) throw new Error('a line of its configuration names no server')
-  return { id, host, quorumPort, voter: type === 'participant', endpoint: clientPort === undefined ? null : endpointAt(ANY_ADDRESS.test(clientHost) ? host : clientHost, clientPort) }
+  return {
+    id, host, quorumPort, isObserver: type === 'observer', voter: type === 'participant' && weights.get(id) !== 0,
+    endpoint: clientPort === undefined ? null : endpointAt(ANY_ADDRESS.test(clientHost) ? host : clientHost, clientPort),
+  }
 }
 
 /** Reads the znode /zookeeper/config, or the same lines at the end of `conf`. */
@@ -76,7 +81,12 @@ export function ensembleOf(text: string): Ensemble {
   const version = /^version=([0-9a-f]{1,16})\r?$/m.exec(text)?.[1]
   if (version === undefined || lines.length === 0) throw new Error('its configuration is not whole')
   if (lines.length > MEMBERS_MAX) throw new Error(`it names more than ${MEMBERS_MAX} servers`)
-  return { servers: lines.map(serverOf).sort((one, other) => Number(BigInt(one.id) - BigInt(other.id))), version, isWeighted: /^group\.\d+=/m.test(text) }
+  const weights = figuresIn(text, /^weight\.(\d{1,19})=(\d{1,15})\r?$/gm)
+  const servers = lines.map((line) => serverOf(line, weights)).sort((one, other) => Number(BigInt(one.id) - BigInt(other.id)))
+  const groups = Array.from(text.matchAll(/^group\.\d+=([\d:]+)/gm), ([, ids = '']) => ids.split(':')).slice(0, MEMBERS_MAX)
+    .map((ids) => servers.filter(({ id, voter }) => voter && ids.includes(id))).filter((voters) => voters.length > 0)
+    .map((voters) => Object.fromEntries(voters.map(({ id }) => [id, weights.get(id) ?? 1])))
+  return { servers, version, groups: groups.length === 0 ? null : groups }
 }
 
 /** Null if `conf` does not name the members: it is refused, or the server has no quorum. */
