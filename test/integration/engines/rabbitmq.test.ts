@@ -1,6 +1,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { knownOr, type GroupObservation } from '../../../src/core/observation'
-import { hasRabbitMq, NODES, RabbitMq } from './support/rabbitmq'
+import { value } from '../support/console'
+import { hasRabbitMq, IS_CURRENT, NODES, RabbitMq } from './support/rabbitmq'
 import { watch, type Seen } from './support/watched'
 
 const [FIRST, SECOND, THIRD] = NODES
@@ -19,15 +20,18 @@ describe.skipIf(!hasRabbitMq())('RabbitMQ', () => {
     const cluster = await RabbitMq.start()
     onTestFinished(() => cluster.close())
     for (let count = 0; count < 20; count += 1) await cluster.api('POST', 'exchanges/%2F/amq.default/publish', { properties: {}, routing_key: 'orders', payload: 'x', payload_encoding: 'string' })
-    const { untilSeen, untilFiring, untilWell, firedSince } = await watch(cluster.target(SECOND))
+    const { client, clusterId, untilSeen, untilFiring, untilWell, firedSince } = await watch(cluster.target(SECOND))
+    // An election takes under a second, and on a busy machine longer than the usual 2 s of this rule.
+    value(await client.call('health.setRule', { clusterId, code: 'no-leader', pendingForMs: 15_000 }))
 
     const rows = JSON.parse(await cluster.tool('rabbitmq-queues', FIRST, 'quorum_status', 'orders', '--formatter', 'json')) as Record<string, unknown>[]
-    const own = rows.map((row) => ['Node Name', 'Raft State', 'Term', 'Log Index', 'Commit Index'].map((column) => row[column])).sort()
+    const own = rows.map((row) => ['Node Name', 'Raft State', 'Term', IS_CURRENT ? 'Last Written' : 'Log Index', 'Commit Index'].map((column) => row[column])).sort()
     expect(own[0]?.[4]).toBeGreaterThan(20)
     await untilSeen(`the values ${JSON.stringify(own)}`, (seen) => JSON.stringify(NODES.map((node) => statusOf(seen, node))) === JSON.stringify(own))
     const well = await untilWell()
-    expect(well.derivation.groups.map(({ groupId }) => groupId).sort()).toEqual(['orders', 'shop/payments'])
+    expect(well.derivation.groups.map(({ groupId }) => groupId).sort()).toEqual([...(IS_CURRENT ? ['Khepri'] : []), 'orders', 'shop/payments'])
     expect(well.sentence).toMatch(/2 queues/)
+    expect(well.moment.observations.map(({ clientAddress }) => clientAddress).sort()).toEqual(NODES.map((node) => cluster.clientAddressOf(node)).sort())
 
     const pausedAtMs = Date.now()
     cluster.servers.pause(THIRD)
@@ -41,11 +45,10 @@ describe.skipIf(!hasRabbitMq())('RabbitMQ', () => {
     const killedAtMs = Date.now()
     await cluster.servers.kill(FIRST)
     await untilFiring('node-failed')
-    const after = await untilSeen('a new leader in a later term', (seen) => seen.derivation.groups.every(({ state, leader, fence }) => (
-      state === 'at-risk' && 'value' in leader && leader.value !== FIRST && 'value' in fence && fence.value.value > 1n)))
+    const after = await untilSeen('a new leader in a later term', (seen) => seen.derivation.groups.every(({ kind, state, leader, fence }) => (
+      state === 'at-risk' && (kind === 'meta' || ('value' in leader && leader.value !== FIRST && 'value' in fence && fence.value.value > 1n)))))
     expect(after.sentence).toMatch(/2 of 2 queues cannot lose another member/)
     expect(silentIn(after)).toEqual([FIRST])
-    // On a busy machine the election itself lasts long enough for an alert.
-    expect((await firedSince(killedAtMs)).filter((code) => code !== 'no-leader')).toEqual(['node-failed'])
+    expect(await firedSince(killedAtMs)).toEqual(['node-failed'])
   })
 })

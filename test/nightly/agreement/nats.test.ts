@@ -89,7 +89,7 @@ agreement<Nats>('NATS', {
     name: 'a server in lame duck mode', writes: 'accepted', canLose: 0, says: /lame duck/, alerts: ['nats.lame-duck'], passing: ELECTION,
     arrange: async (cluster) => cluster.enterLameDuckMode(leaving(await leaderOf(cluster, 'ORDERS'))),
   }, {
-    name: 'a server comes back without JetStream', writes: 'accepted', canLose: 0, says: /JetStream/, alerts: ['nats.jetstream-off', 'nats.replica-silent'], passing: ['node-failed', ...ELECTION],
+    name: 'a server comes back without JetStream', writes: 'accepted', canLose: 0, says: /JetStream/, alerts: ['nats.jetstream-off', 'nats.replica-silent', 'quorum-at-risk'], passing: ['node-failed', ...ELECTION],
     async arrange(cluster) {
       await cluster.servers.kill('n3')
       cluster.run('n3', { hasJetStream: false })

@@ -24,8 +24,10 @@ const evaluate = (cluster: RabbitMq, node: string, code: string) => cluster.tool
 const members = (cluster: RabbitMq, action: 'stop' | 'restart', nodes: readonly string[]) =>
   evaluate(cluster, FIRST, `[ra:${action}_server(quorum_queues, {'%2F_orders', N}) || N <- ['${nodes.join("', '")}']].`)
 
-/** Stops the virtual host as a crash of its message store does. */
-const stopShop = (cluster: RabbitMq, nodes: readonly string[]) => evaluate(cluster, FIRST, `[rpc:call(N, supervisor, terminate_child, [rabbit_vhost_sup_sup,
+/** Stops the virtual host as a crash of its message store does. In its first minutes, a node of 4.x would start it again. */
+const stopShop = (cluster: RabbitMq, nodes: readonly string[]) => evaluate(cluster, FIRST, `
+  rpc:multicall(application, set_env, [rabbit, vhost_process_reconciliation_enabled, false]),
+  [rpc:call(N, supervisor, terminate_child, [rabbit_vhost_sup_sup,
   element(4, hd(rpc:call(N, ets, lookup, [rabbit_vhost_sup_sup, <<"shop">>])))]) || N <- ['${nodes.join("', '")}']].`)
 const startShop = (cluster: RabbitMq, nodes: readonly string[]) => Promise.all(nodes.map((node) => cluster.api('POST', `vhosts/shop/start/${node}`)))
 
@@ -118,7 +120,7 @@ agreement<RabbitMq>('RabbitMQ', {
     name: 'healthy, then the leader is killed', writes: 'accepted', canLose: 1, alerts: [],
     arrange: () => Promise.resolve(), fail: async (cluster) => cluster.servers.kill(await leaderOfOrders(cluster)),
   }, {
-    name: 'a node is drained', writes: 'accepted', canLose: 0, says: IS_CURRENT ? /maintenance mode/ : /./, alerts: [IS_CURRENT ? 'node-failed' : 'rabbitmq.member-stopped'],
+    name: 'a node is drained', writes: 'accepted', canLose: 0, says: IS_CURRENT ? /maintenance mode/ : /./, alerts: ['rabbitmq.member-stopped'],
     arrange: (cluster) => cluster.tool('rabbitmq-upgrade', THIRD, 'drain'), restore: (cluster) => cluster.tool('rabbitmq-upgrade', THIRD, 'revive'),
   }, {
     name: 'two of three nodes are killed', writes: 'refused', alerts: ['node-failed', 'quorum-lost'],

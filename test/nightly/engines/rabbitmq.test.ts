@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { Target } from '../../../src/contract/engines'
-import { hasRabbitMq, MONITOR, NODES, RabbitMq } from '../../integration/engines/support/rabbitmq'
+import { hasRabbitMq, IS_CURRENT, MONITOR, NODES, RabbitMq } from '../../integration/engines/support/rabbitmq'
 import { watch, type Seen } from '../../integration/engines/support/watched'
 import { startConsole, value } from '../../integration/support/console'
 import { makeCertificates } from '../../integration/support/etcd-cluster'
@@ -12,7 +12,8 @@ const [FIRST, SECOND, THIRD] = NODES
 /** While a node hangs, the list takes the others a second or two for each. */
 const QUEUES = 30
 const saidBy = ({ moment }: Seen, node: string) => moment.observations.find(({ nodeId }) => nodeId === node)
-const allAre = (state: string) => ({ derivation: { groups } }: Seen): boolean => groups.length === QUEUES && groups.every((group) => group.state === state)
+const queuesIn = ({ derivation }: Seen) => derivation.groups.filter(({ kind }) => kind === 'queue')
+const allAre = (state: string) => (seen: Seen): boolean => queuesIn(seen).length === QUEUES && queuesIn(seen).every((group) => group.state === state)
 
 describe.skipIf(!hasRabbitMq())('RabbitMQ', () => {
   let cluster: RabbitMq
@@ -56,20 +57,23 @@ describe.skipIf(!hasRabbitMq())('RabbitMQ', () => {
 
   test('while the leader of all queues hangs, the others go on answering, and their gauges tell the new leaders', async () => {
     for (let count = 0; count < QUEUES; count += 1) await cluster.declare('/', `q${count}`)
-    const { untilWell, untilSeen, firedSince } = await watch(cluster.target(SECOND))
+    const { client, clusterId, untilWell, untilSeen, untilFiring, firedSince } = await watch(cluster.target(SECOND))
+    // The nodes take seconds to miss a leader that hangs, and their pages on the election are up to 10 s apart.
+    for (const code of ['no-leader', 'members-disagree'] as const) value(await client.call('health.setRule', { clusterId, code, pendingForMs: 30_000 }))
     await untilSeen('every node tells every term', (seen) => allAre('quorate')(seen) && seen.moment.observations.every(({ groups }) => groups.every(({ fence }) => 'value' in fence)))
     await untilWell()
     const pausedAtMs = Date.now()
     cluster.servers.pause(FIRST)
-    await untilSeen('new leaders', (seen) => allAre('at-risk')(seen) && seen.derivation.groups.every(({ leader }) => 'value' in leader && leader.value !== FIRST))
+    await untilSeen('new leaders', (seen) => allAre('at-risk')(seen) && queuesIn(seen).every(({ leader }) => 'value' in leader && leader.value !== FIRST))
+    await untilFiring('node-failed')
+    expect(await firedSince(pausedAtMs)).toEqual(['node-failed'])
     cluster.servers.resume(FIRST)
     await untilSeen('the node is back', allAre('quorate'))
     await untilWell()
-    // It takes seconds to miss a leader that hangs, and a node that wakes up needs a moment to learn of the new ones.
-    expect((await firedSince(pausedAtMs)).filter((code) => code !== 'no-leader' && code !== 'members-disagree')).toEqual(['node-failed'])
   })
 
-  test('a node that is cut off pauses; the survivors are critical as RabbitMQ says; the last node closes its port too', async () => {
+  // pause_minority belongs to Mnesia, and a new cluster of 4.2 has Khepri.
+  test.skipIf(IS_CURRENT)('a node that is cut off pauses; the survivors are critical as RabbitMQ says; the last node closes its port too', async () => {
     const { untilWell, untilSeen } = await watch(cluster.target())
     await untilWell()
     await cluster.tool('rabbitmqctl', THIRD, 'eval', `[begin erlang:set_cookie(N, other), erlang:disconnect_node(N) end || N <- ['${FIRST}', '${SECOND}']].`)

@@ -91,6 +91,17 @@ export class Nats {
     return this.#ask(at, user, subject, body).catch(() => null)
   }
 
+  /** If each server leads one of the three groups, the consumer first gets another leader. */
+  serverThatLeadsNothing(): Promise<string> {
+    return until('a server that leads nothing', PATIENCE_MS, async () => {
+      const replies = await Promise.all(['STREAM.INFO.ORDERS', 'CONSUMER.INFO.ORDERS.billing'].map((subject) => this.request(`$JS.API.${subject}`)))
+      const jsz = (await (await fetch(`http://${this.endpointOf(NAMES[0], 'monitoring')}/jsz`)).json()) as { meta_cluster: { leader?: string } }
+      const leaders = [...replies.map(({ cluster }) => cluster?.leader), jsz.meta_cluster.leader]
+      if (leaders.includes(undefined)) return false
+      return NAMES.find((name) => !leaders.includes(name)) ?? this.request('$JS.API.CONSUMER.LEADER.STEPDOWN.ORDERS.billing').then(() => false as const)
+    })
+  }
+
   enterLameDuckMode(name: string): void {
     process.kill(Number(readFileSync(path.join(this.servers.directory, `${name}.pid`), 'utf8')), 'SIGUSR2')
   }

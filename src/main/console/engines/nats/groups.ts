@@ -148,13 +148,10 @@ function limitReadings(jsz: Jsz, all: readonly Told[], self: string): Reading[] 
 }
 
 /** The groups that a server had when JetStream was switched off: it takes part in none, and no longer lists them. */
-export function withoutJetStream(groups: readonly GroupObservation[], self: string): GroupObservation[] {
-  const word = {
-    role: NOT_REPORTED, leaderId: NOT_REPORTED, fence: NOT_REPORTED, members: NOT_REPORTED, log: logWith({}), peers: [],
-    writesRefused: 'nats.jetstream-off', ineligible: [{ memberId: idOfName(self), reason: 'unhealthy', setting: 'JetStream disabled' }],
-  } as const
-  return groups.map(({ groupId, kind = 'stream' }) => ({ groupId, kind, ...word }))
-}
+export const withoutJetStream = (groups: readonly GroupObservation[]): GroupObservation[] => groups.map(({ groupId, kind = 'stream' }) => ({
+  groupId, kind, role: NOT_REPORTED, leaderId: NOT_REPORTED, fence: NOT_REPORTED, members: NOT_REPORTED, log: logWith({}), peers: [],
+  writesRefused: 'nats.jetstream-off',
+}))
 
 export interface Streaming {
   readonly groups: readonly GroupObservation[]

@@ -96,7 +96,7 @@ class ServerSession implements Session {
       ...(leftMs > 0 && this.#jsz.reading !== null && { moreToTell: orAfter(this.#jsz.reading, leftMs, undefined) }),
       said: saidWith({
         rttMs: asked.rttMs, version: varz.version, clientAddress: endpointAt(line.host, varz.port), metrics: this.#metricsOf(varz, jsz),
-        groups: isOff ? (this.#memory.stopped ??= withoutJetStream(this.#memory.groups, self)) : groups,
+        groups: isOff ? (this.#memory.stopped ??= withoutJetStream(this.#memory.groups)) : groups,
         ...(peerStatus && this.#jsz.within(PEERS_FRESH_MS) && { peerStatus }), ...(isLameDuck && { isSwitchingOver: true }),
         readings: [
           ...readings, ...this.#slowConsumers(varz), ...(isLameDuck ? [{ rule: 'nats.lame-duck' as const }] : []),

@@ -23,6 +23,15 @@ export const jsz = (meta: object, cluster: object, lastSequence = '300'): string
   }] }],
 }).replace('"ALL"', '18446744073709551615').replace('"LAST"', lastSequence)
 
+/** One stream on three servers with stores of 4 MiB and 2 MiB. It holds three messages of 20,038 bytes. */
+export const limited = (name: Name, { server = {}, account = {}, config = {}, cluster = STREAM[name] }: Readonly<Record<string, object>>): string => JSON.stringify({
+  config: { max_memory: 2097152, max_storage: 4194304 }, memory: 0, storage: 60114, meta_cluster: { name: 'east', cluster_size: 3, ...META[name] }, ...server,
+  account_details: [{ name: 'APP', memory: 0, storage: 180342, reserved_memory: 'ALL', reserved_storage: 'ALL', ...account, stream_detail: [{
+    name: 'ORDERS', cluster, state: { messages: 3, bytes: 60114, last_seq: 3 },
+    config: { max_msgs: -1, max_bytes: -1, max_msgs_per_subject: -1, discard: 'old', storage: 'file', num_replicas: 3, sealed: false, ...config },
+  }] }],
+}).replaceAll('"ALL"', '18446744073709551615')
+
 export const varz = (more: object = {}): string => JSON.stringify({
   server_id: ID, server_name: 'n1', version: '2.9.10', port: 4222, auth_required: true, connect_urls: ['10.0.0.2:4222', '10.0.0.3:4223'], cluster: { name: 'east' }, gateway: {},
   jetstream: { config: { max_memory: 18955149312 } }, now: new Date().toISOString().replace('Z', '271682Z'), mem: 15421440, routes: 2, remotes: 2, slow_consumers: 0, ...more,

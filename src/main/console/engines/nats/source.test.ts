@@ -5,6 +5,7 @@ import { createServer, type AddressInfo, type Server } from 'node:net'
 import { createInterface } from 'node:readline'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Access } from '../engine'
+import type { KnownMember } from '../membership'
 import { connect } from './index'
 import { ID, jsz, META, STREAM, varz } from './recorded.fixture'
 
@@ -12,7 +13,7 @@ const PATIENCE_MS = 60_000
 const USER = { user: 'quorate', password: 'secret' }
 const GROUPS = [{ groupId: 'meta', leaderId: 'n3' }, { leaderId: 'n2' }, { leaderId: 'n2' }]
 
-async function askerOf(server: Server, auth: Access['auth']) {
+async function askerOf(server: Server, auth: Access['auth'], known: readonly KnownMember[] = []) {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const { port } = server.address() as AddressInfo
   const member = connect(`127.0.0.1:${port}`, { tls: null, tunnel: null, auth })
@@ -20,7 +21,7 @@ async function askerOf(server: Server, auth: Access['auth']) {
     member.close()
     server.close()
   })
-  return { port, ask: () => member.ask(PATIENCE_MS, []) }
+  return { port, ask: () => member.ask(PATIENCE_MS, known) }
 }
 
 /** Sends everything in small pieces, and pings in between. */
@@ -71,6 +72,22 @@ test.each<[string, Server, Access['auth'], string, RegExp]>([
   ['a message of 100 MB', clientPort((_page, inbox) => `MSG ${inbox} 1 100000000\r\n`), USER, 'bad-answer', /what runs/],
 ])('%s is told with what to do', async (_what, server, auth, code, hint) => {
   expect(await (await askerOf(server, auth)).ask()).toMatchObject({ trouble: { code, hint: expect.stringMatching(hint) as unknown } })
+})
+
+test('a member whose JetStream is switched off keeps its groups, and serves none', async () => {
+  let jetstream: object = { config: {} }
+  const server = clientPort((page, inbox) => telling({ jetstream })(page, inbox))
+  const { ask } = await askerOf(server, USER, [{ id: 'n1', name: 'n1', voter: true, addresses: [] }])
+  await vi.waitFor(async () => expect(await ask()).toMatchObject({ answer: { clusterName: 'east', said: { groups: GROUPS, clientAddress: '127.0.0.1:4222' } } }), PATIENCE_MS)
+  jetstream = {}
+  expect(await ask()).toMatchObject({ answer: { said: { groups: GROUPS.map(() => ({ writesRefused: 'nats.jetstream-off' })), readings: [{ rule: 'nats.jetstream-off' }] } } })
+})
+
+test('a server that announces lame duck mode cannot take over', async () => {
+  const { ask } = await askerOf(clientPort((page, inbox) => `INFO {"server_id":"${ID}","ldm":true} \r\n${telling()(page, inbox)}`), USER)
+  await vi.waitFor(async () => expect(await ask()).toMatchObject({ answer: { said: {
+    isSwitchingOver: true, groups: GROUPS.map(() => ({ ineligible: [{ memberId: 'n1', setting: 'lame duck mode' }] })),
+  } } }), PATIENCE_MS)
 })
 
 test('a port that asks for TLS gets no password in plain text', async () => {

@@ -200,9 +200,10 @@ export class QueueGroups {
     const { stopped = [], nonVoters = [] } = checkOf(queue, pages) ?? {}
     if (isStoppedHere(queue, own, pages)) {
       const running = queue.online.filter((name) => name !== pages.self && !stopped.includes(name))
-      return running.length <= queue.members.length / 2
-        ? { role: NOT_REPORTED, leaderId: null, writesRefused: 'rabbitmq.majority-stopped' }
-        : { role: NOT_REPORTED, leaderId: NOT_REPORTED, ineligible: [{ memberId: idOfName(pages.self), reason: 'unhealthy', setting: 'noproc' }] }
+      if (running.length <= queue.members.length / 2) return { role: NOT_REPORTED, leaderId: null, writesRefused: 'rabbitmq.majority-stopped' }
+      // The node still routes publishes to the leader.
+      const leaderId = queue.leader !== null && running.includes(queue.leader) ? idOfName(queue.leader) : NOT_REPORTED
+      return { role: NOT_REPORTED, leaderId, ineligible: [{ memberId: idOfName(pages.self), reason: 'unhealthy', setting: 'noproc' }] }
     }
     const ineligible = nonVoters.map(([name, setting]): Ineligibility => ({ memberId: idOfName(name), reason: 'syncing', setting }))
     return { ...wordOf(reign, queue, own, pages), ineligible }
