@@ -105,6 +105,11 @@ describe('lost writes', () => {
     expect(cluster.pass(2, { groups: { n3: { forkedAt: bytes(1_000) } } }).cards()).toEqual([`open: ${FAILOVER}`])
   })
 
+  test('what a former primary takes beside the new one is lost too', () => {
+    const cluster = new Standbys().pass(70, { primary: 'n3', timeline: 2n, groups: { n1: { role: 'primary', leaderId: 'n1', fence: { kind: 'pg-timeline', value: 1n } }, n3: { forkedAt: bytes(1_000) } } })
+    expect(cluster.pass(2, { written: bytes(2_024) }).pass(2, { down: { n1: 'refused' } }).cards().join()).toContain('at least 1 KiB of log that n1 had written and n3 lacks, as seen while both were primary.')
+  })
+
   test('nor if the console never saw the former primary', () => {
     const cluster = new Standbys().pass(5, { down: { n1: 'refused' }, primary: null })
     cluster.restart(1_000)

@@ -182,7 +182,7 @@ export class Book {
     if (!kept.isDraft || vacancy.isPlanned || atMs - vacancy.sinceMs >= LIMITS.causeWaitMs) this.reigns.vacancy = null
   }
 
-  /** A finding only ever grows: from unknown to known, and from less to more. */
+  /** A finding only ever grows. While two primaries take writes it is renewed each time that it doubles. */
   private noteLoss(failover: Failover, scene: Scene): void {
     const { groupId, from, toId, atMs } = failover
     const isIt = (loss: NonNullable<Case['losses']>[number]): boolean => loss.atMs === atMs && loss.finding.groupId === groupId
@@ -196,7 +196,7 @@ export class Book {
     if (!kept || !loss) return
     const known = kept.losses?.find(isIt)
     if (known === undefined) kept.losses = [...(kept.losses ?? []), { atMs, ...loss }].slice(0, LIMITS.lossesMax)
-    else if ((loss.finding.atLeast ?? -1) > (known.finding.atLeast ?? -1)) Object.assign(known, loss)
+    else if ((loss.finding.atLeast ?? -1) > (known.finding.atLeast ?? -1) * (from?.failedAtMs === null ? 2 : 1)) Object.assign(known, loss)
   }
 
   private fold({ kind, atMs, nodeId, sentence }: ClusterEvent): void {

@@ -42,13 +42,13 @@ const positionIn = ({ log }: GroupObservation): Position | null => (isUnknown(lo
 const hasPrimary = ({ rule, kind = 'data', route }: GroupObservation): boolean => rule === 'primary' && route === undefined && takesWrites(kind)
 
 export class Failovers {
-  /** Those whose fork point may still come, oldest first. */
+  /** Those whose fork point may still come, or whose former primary still takes writes. Oldest first. */
   recent: Failover[] = []
   private readonly groups = new Map<string, Group>()
 
   step({ moment: { observations }, derivation: { atMs, rule } }: Scene): void {
     if (rule !== 'primary' && this.groups.size === 0) return
-    this.recent = this.recent.filter((each) => atMs - each.atMs < LIMITS.forkWaitMs)
+    this.recent = this.recent.filter(({ from, atMs: promotedAtMs }) => atMs - Math.max(promotedAtMs, from === null ? 0 : (from.failedAtMs ?? atMs)) < LIMITS.forkWaitMs)
     for (const [groupId, { primary }] of this.groups) if (primary !== null) follow(primary, groupId, observations)
     for (const { from, groupId } of this.recent) if (from !== null) follow(from, groupId, observations)
     for (const said of observations) for (const group of said.groups) if (hasPrimary(group)) this.note(said, group)
@@ -93,7 +93,8 @@ export function lossOf(scene: Scene, { groupId, from, toId, atMs, forkedAt }: Fa
     const finding = { ...ids, verdict: 'unknown', atLeast: null, unit: null, seenBeforeMs: null } as const
     return { finding, sentence: words(had === null ? 'incident.loss.unknown.position' : 'incident.loss.unknown.fork', { leader }) }
   }
-  const beforeMs = Math.max(0, Math.round(Math.min(from.failedAtMs ?? atMs, atMs) - from.seenAtMs))
+  // A primary that hangs may be replaced before the console's request times out.
+  const beforeMs = Math.round(Math.min(from.failedAtMs ?? Math.max(atMs, from.seenAtMs), from.seenAtMs > atMs ? Infinity : atMs) - from.seenAtMs)
   const [count, name] = [Number(missing), nameIn(scene, from.nodeId)]
   const finding = { ...ids, verdict: count > 0 ? 'lost' : 'none-known', atLeast: count, unit: had.unit, seenBeforeMs: beforeMs } as const
   if (count === 0) return { finding, sentence: words('incident.loss.none', { leader, name, beforeMs }) }
