@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
 import { startRedis } from './engines/support/lone-redis'
 import { installed, PATIENCE_MS, Servers } from './engines/support/servers'
-import { runHere } from './support/command-here'
 import { eventsOf, startConsole, value } from './support/console'
 import { temporaryFolder } from './support/folders'
+import { run as quorate } from './support/quorate'
 import { until } from './support/until'
 
 it.skipIf(!installed('redis-server', 'redis-server'))('history, incidents and rules wait for the next attachment, unless they are deleted', async () => {
@@ -15,7 +15,7 @@ it.skipIf(!installed('redis-server', 'redis-server'))('history, incidents and ru
   const replica = await startRedis(servers, 'replica', (port) => ['--port', port, '--replicaof', ...primary.split(':'), '--repl-diskless-sync-delay', '0'])
   const folder = temporaryFolder()
   const run = async (...words: string[]) => {
-    const { code, stdout, stderr } = await runHere(...words, '--data', folder, '--json')
+    const { code, stdout, stderr } = await quorate(...words, '--data', folder, '--json')
     expect(code, stdout + stderr).toBe(0)
     return JSON.parse(stdout) as { cluster: { id: string }; history?: string; incidents: { id: string; cluster: string; untilMs: number | null; what: string }[] }
   }
@@ -36,8 +36,8 @@ it.skipIf(!installed('redis-server', 'redis-server'))('history, incidents and ru
   const show = ['incidents', 'show', incidents[0]?.id ?? '']
   expect(await run(...show, '--html', `${folder}/report.html`)).toMatchObject({ incident: { ...ended, lostWrites: [] }, file: `${folder}/report.html` })
   expect(readFileSync(`${folder}/report.html`, 'utf8')).toMatch(/<title>cache: .*<svg/s)
-  expect(await runHere(...show, '--data', folder)).toMatchObject({ code: 0, stdout: expect.stringMatching(/Cluster +cache\nBegan/) as string })
-  expect(await runHere(...show, '--html', `${folder}/none/report.html`, '--data', folder)).toMatchObject({ code: 6, stderr: expect.stringContaining('ENOENT') as string })
+  expect(await quorate(...show, '--data', folder)).toMatchObject({ code: 0, stdout: expect.stringMatching(/Cluster +cache\nBegan/) as string })
+  expect(await quorate(...show, '--html', `${folder}/none/report.html`, '--data', folder)).toMatchObject({ code: 6, stderr: expect.stringContaining('ENOENT') as string })
 
   const { client } = await startConsole(folder)
   expect((await run('cluster', 'attach', `redis://${primary}`, 'sessions')).cluster.id).toBe(clusterId)

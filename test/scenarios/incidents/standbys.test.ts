@@ -145,6 +145,17 @@ describe('a planned switchover', () => {
     expect([next.cards(), next.notified.length]).toEqual([['open: n3 began to refuse connections. No member is primary.'], 1])
   })
 
+  test('may leave the former primary a primary for a while', () => {
+    const both = { ...moved, groups: { n1: { role: 'primary', leaderId: 'n1', fence: { kind: 'pg-timeline', value: 1n } } } } as const
+    expect(firing(new Standbys().pass(1, { says: marked }).pass(15, { ...both, says: {} }).pass(30, WELL))).toEqual([])
+    expect(firing(new Standbys().pass(1, { says: marked }).pass(40, { ...both, says: {} }))).toEqual(['two-primaries'])
+  })
+
+  test('is no failover of a later incident', () => {
+    const cluster = new Standbys().pass(2, { says: marked, primary: null }).pass(15, { ...moved, says: {}, groups: { n3: { forkedAt: bytes(1_000) } } })
+    expect(cluster.pass(10, { primary: null }).pass(10, { primary: 'n3' }).cards()).toEqual([expect.stringMatching(/n3 led again after 10 s in timeline 2\.$/)])
+  })
+
   test('a mark that stays on hides nothing for long', () => {
     expect(new Standbys().pass(25, { says: { ...marked, n1: { rttMs: 900 } } }).cards()).toEqual([])
     expect(new Standbys().pass(40, { says: { ...marked, n1: { rttMs: 900 } } }).cards()).toHaveLength(1)

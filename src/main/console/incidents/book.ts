@@ -32,7 +32,7 @@ export class Book {
   private readonly clusterId: string
   private readonly reigns = new Reigns()
   private readonly failovers = new Failovers()
-  /** The incident in which a leader last took over. */
+  /** The incident in which another leader last took over. */
   private takeover: { readonly kept: Case; readonly leaderId: string | null; readonly atMs: number } | null = null
   private lastStepMs: number | null
   private isResumed: boolean
@@ -175,7 +175,7 @@ export class Book {
       const [{ by }, afterMs] = [vacancy.filled, vacancy.isPartlySeen ? 0 : Math.round(vacancy.countedMs + vacancy.filled.atMs - sinceMs)]
       // A member that returns may force an election that changes nothing.
       if (kept.outcome === null || by.leaderId !== vacancy.from?.leaderId || afterMs >= LIMITS.needMs) addOutcome(kept, outcomeOf(scene, vacancy, by, afterMs))
-      this.takeover = { kept, leaderId: by.leaderId, atMs }
+      if (by.leaderId !== vacancy.from?.leaderId) this.takeover = { kept, leaderId: by.leaderId, atMs }
     }
     // It is over, and stays only to wait for its cause.
     holder.signs.splice(-1, 1, { ...sign, isPresent: false, isSure: sign.isSure || (!vacancy.isPlanned && kept.counts.election > 1) })
@@ -191,7 +191,9 @@ export class Book {
     // Of several groups no vacancy is followed: the failover belongs to the failure of the former primary.
     const isOfFormer = (each: Holder): boolean => writersIn(scene.derivation) > 1 && each.kept.sinceMs <= atMs + LIMITS.causeWaitMs
       && ['member', 'network'].includes(each.kept.head.family) && isAbout(each, [from?.nodeId ?? ''])
-    const { kept } = incidents.find((each) => each.kept.losses?.some(isIt)) ?? incidents.findLast((each) => each.kept === takeover || isOfFormer(each)) ?? {}
+    const isSplit = (each: Holder): boolean => each.kept.head.cause === 'two-primaries' && isAbout(each, [from?.nodeId ?? ''])
+    const isLatest = this.failovers.recent.findLast((each) => each.groupId === groupId) === failover
+    const { kept } = incidents.findLast((each) => each.kept.losses?.some(isIt) === true || (isLatest && (each.kept === takeover || isOfFormer(each) || isSplit(each)))) ?? {}
     const loss = kept && lossOf(scene, failover)
     if (!kept || !loss) return
     const known = kept.losses?.find(isIt)

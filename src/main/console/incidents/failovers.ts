@@ -82,7 +82,7 @@ function follow(primary: Primary, groupId: string, observations: readonly NodeOb
   if (position !== null) Object.assign(primary, { position, seenAtMs: said.atMs })
 }
 
-/** Null while the fork point is still to be expected. */
+/** Null while it is too early to say: the fork point is still expected, or the former primary has lost nothing yet and still takes writes. */
 export function lossOf(scene: Scene, { groupId, from, toId, atMs, forkedAt }: Failover): { finding: LostWrites; sentence: Sentence } | null {
   const had = from?.position ?? null
   const missing = had && forkedAt && missingAt(forkedAt, had)
@@ -97,7 +97,7 @@ export function lossOf(scene: Scene, { groupId, from, toId, atMs, forkedAt }: Fa
   const beforeMs = Math.round(Math.min(from.failedAtMs ?? Math.max(atMs, from.seenAtMs), from.seenAtMs > atMs ? Infinity : atMs) - from.seenAtMs)
   const [count, name] = [Number(missing), nameIn(scene, from.nodeId)]
   const finding = { ...ids, verdict: count > 0 ? 'lost' : 'none-known', atLeast: count, unit: had.unit, seenBeforeMs: beforeMs } as const
-  if (count === 0) return { finding, sentence: words('incident.loss.none', { leader, name, beforeMs }) }
+  if (count === 0) return from.failedAtMs === null ? null : { finding, sentence: words('incident.loss.none', { leader, name, beforeMs }) }
   const seenKey = from.seenAtMs > atMs ? 'incident.loss.seen-after' : 'incident.loss.seen-before'
   const amount = had.unit === 'bytes' ? { amount: bytesInWords(count) } : { count }
   return { finding, sentence: words(`incident.loss.${had.unit}`, { ...amount, leader, name, seenKey, beforeMs }) }

@@ -6,7 +6,7 @@ import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { writersIn } from './reigns'
 
 /** No switchover excuses these. */
-const NEVER_HELD = ['data-lost', 'two-primaries', 'member-damaged', 'misbehaviour', 'not-observed', 'dependency-down']
+const NEVER_HELD = ['data-lost', 'member-damaged', 'misbehaviour', 'not-observed', 'dependency-down']
 
 /** A time in which writes pause, or the leaders change. */
 interface Change {
@@ -40,7 +40,8 @@ export class Switchovers {
   /** The engine's mark, until a change of the leader uses it up: one mark excuses one switchover. */
   private mark: { readonly sinceMs: number; seenAtMs: number } | null = null
   private wasMarked = false
-  /** The leaders that hand over, and may restart for it. */
+  /** The leaders before the switchover, and those of them that hand over. */
+  private former: readonly string[] = []
   private leaving: readonly string[] = []
 
   /** Returns a planned switchover once, when it has ended in time. */
@@ -56,11 +57,12 @@ export class Switchovers {
     const isUnderWay = change?.isPlanned === true && (change.untilMs === null || atMs - change.untilMs <= LIMITS.switchoverMs)
     if (!isUnderWay) {
       this.phase = mark !== null && atMs - mark.sinceMs <= LIMITS.switchoverMs && change?.untilMs !== null ? 'on-time' : null
-      this.leaving = leaders
+      this.leaving = this.former = leaders
       return null
     }
     const tookMs = (change.untilMs ?? atMs) - change.sinceMs
     this.phase = tookMs > LIMITS.switchoverMs ? 'overdue' : 'on-time'
+    this.former = change.before
     this.leaving = without(change.before, leadersIn(derivation))
     if (this.phase === 'overdue' || change.isReported || !this.hasMoved(change)) return null
     change.isReported = true
@@ -71,8 +73,10 @@ export class Switchovers {
   unexcused(issues: readonly HealthIssue[], alerts: () => readonly AlertState[]): readonly HealthIssue[] {
     if (this.phase !== 'on-time') return issues
     const firing = new Set(alerts().flatMap(({ phase, issueKey }) => (phase === 'firing' ? [issueKey] : [])))
-    return issues.filter(({ key, code, nodeId = '' }) =>
-      firing.has(key) || NEVER_HELD.includes(code) || (code === 'node-failed' && !this.leaving.includes(nodeId)))
+    // A former primary may restart, or stay primary until it is demoted.
+    const isOfOthers = ({ code, nodeId = '', nodeIds = [] }: HealthIssue): boolean =>
+      (code === 'node-failed' && !this.leaving.includes(nodeId)) || (code === 'two-primaries' && !nodeIds.some((id) => this.former.includes(id)))
+    return issues.filter((issue) => firing.has(issue.key) || NEVER_HELD.includes(issue.code) || isOfOthers(issue))
   }
 
   private hasMoved({ before, untilMs }: Change): boolean {

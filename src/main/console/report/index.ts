@@ -71,13 +71,13 @@ function course({ incident: { parts, counts, clusterId }, clusters, language, sa
   const rows = parts.map((part) => html`<tr><td>${timeInWords(part.atMs)}.${Math.floor((part.atMs % 1_000) / 100)}</td>
     ${isStack && html`<td>${clusters.find(({ id }) => id === (part.clusterId ?? clusterId))?.name ?? ''}</td>`}<td>${say([part.sentence])}</td></tr>`)
   return parts.length === 0 ? null : html`<table><thead><tr><th>${words.time}</th>${isStack && html`<th>${words.cluster}</th>`}<th>${words.what}</th></tr></thead><tbody>${rows}</tbody></table>
-    ${leftOut > 0 && html`<p class="note">${words.leftOut}: ${leftOut}</p>`}`
+    ${leftOut > 0 && html`<p class="note">${words.leftOut}${leftOut}</p>`}`
 }
 
 function timeline({ samples, canvas }: Section, language: ReportLanguage): Markup {
   const stepMs = Math.max(0, ...samples.slice(1).map(({ moment }, at) => moment.atMs - (samples[at]?.moment.atMs ?? 0)))
   const hidden = Math.max(...samples.map(({ derivation }) => derivation.topology.nodes.length)) - canvas.members.length
-  return html`${lanes(samples, canvas)}<p class="note">${canvas.words.resolution}: ${spanInWords(stepMs, language)}${hidden > 0 && html` · ${canvas.words.moreMembers}: ${hidden}`}</p>`
+  return html`${lanes(samples, canvas)}<p class="note">${canvas.words.resolution}${spanInWords(stepMs, language)}${hidden > 0 && html` · ${canvas.words.moreMembers}${hidden}`}</p>`
 }
 
 const troubleOf = ({ derivation: { writes, issues } }: Sample): number => ['accepted', 'unknown', 'partial', 'refused'].indexOf(writes) * 2 + Math.min(1, issues.length)
@@ -118,7 +118,7 @@ export function reportOf(input: ReportInput): string {
 <body><main><p class="note">${words.title} · ${incident.id}</p><h1>${head}</h1><p class="summary">${say(incident.what.slice(1))}</p>${facts(input)}
 <h2>${words.timeline}</h2>${forEach((section) => timeline(section, language))}${course(input)}
 <h2>${words.topology}</h2><p class="note">${words.arrows}</p>${forEach((section) => topologies(section, incident.untilMs !== null))}
-<h2>${words.charts}</h2>${forEach((section) => charts(section, language))}</main>
+<h2>${words.charts}</h2><p class="note">${words.shaded}</p>${forEach((section) => charts(section, language))}</main>
 <footer>${words.made} ${version} · ${words.zone} ${zoneAt(incident.sinceMs)}</footer></body></html>
 `.text
 }

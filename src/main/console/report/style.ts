@@ -18,7 +18,7 @@ dl{display:grid;grid-template-columns:max-content 1fr;gap:4px 20px;margin:16px 0
 table{width:100%;margin-top:12px;border-collapse:collapse}th,td{padding:4px 16px 4px 0;border-bottom:1px solid var(--line);text-align:left;vertical-align:top}
 th{font-weight:500}td:not(:last-child){width:1%;white-space:nowrap}tr,figure{break-inside:avoid}
 .figures{display:grid;grid-template-columns:repeat(auto-fill,minmax(var(--least),1fr));gap:16px 20px}.topologies{--least:200px;grid-template-columns:repeat(auto-fit,minmax(200px,1fr))}
-.topologies svg{max-height:230px}.charts{--least:310px}figure{margin:0}figcaption{font-weight:600}
+.topologies svg{max-height:230px}.charts{--least:310px}figure{margin:0}figcaption{margin-bottom:8px;font-weight:600}
 svg{display:block;width:100%;overflow:visible}text{fill:var(--text);font-size:12px}text.faint{fill:var(--faint);font-size:11px}
 .band{fill:var(--band)}.grid{stroke:var(--line)}.arrow,.cross,.line{fill:none;stroke-width:1.5;stroke-linecap:round;stroke-linejoin:round}.arrow{stroke:var(--faint)}.cross{stroke:var(--lost)}
 .leads{fill:var(--lead)}.on-leads{fill:var(--on-lead)}.follows{fill:var(--follow)}circle.follows{stroke:var(--lead)}.accepted{fill:var(--ok-soft)}.on-accepted{fill:var(--ok)}
