@@ -1,5 +1,6 @@
 /** A real PostgreSQL is attached from what somebody has at hand, past every mistake on the way. */
-import { PostgresCluster, MONITOR, program } from '../integration/engines/support/postgres'
+import { PatroniCluster, patroniInstalled } from '../integration/engines/support/patroni'
+import { PostgresCluster, MONITOR, NAMES, program } from '../integration/engines/support/postgres'
 import { installed } from '../integration/engines/support/servers'
 import { expect, screenshotPath, test } from './support'
 import { startSshHost } from './support/ssh-host'
@@ -20,7 +21,7 @@ test('a pasted command loses its password, and each failure says what to do', as
   await pasted.fill(`redis://${postgres.endpoint('p1')}`)
   await page.getByRole('button', { name: 'Test connection' }).click()
   await page.getByRole('button', { name: 'Try it as PostgreSQL' }).click()
-  await expect(page.getByText(/Members found: 3/)).toBeVisible()
+  await expect(page.getByText(/Members found: 1/)).toBeVisible()
 
   const command = `PGPASSWORD='two words' psql -h 127.0.0.1 \\\n  -p ${postgres.port('p1')} -U report`
   await pasted.fill(command)
@@ -29,6 +30,7 @@ test('a pasted command loses its password, and each failure says what to do', as
   await expect(page.getByRole('code')).toHaveText(/^GRANT pg_monitor/)
   await page.screenshot({ path: screenshotPath('attach-grant') })
   await postgres.sql('p1', await page.getByRole('code').innerText())
+  await page.getByLabel('Endpoints').fill(NAMES.map((name) => postgres.endpoint(name)).join(', '))
   await page.getByRole('button', { name: 'Test connection' }).click()
   await expect(page.getByRole('row', { name: /Standby/ })).toHaveCount(2)
   await page.screenshot({ path: screenshotPath('attach-members') })
@@ -75,5 +77,29 @@ test('what runs on a host is offered, and attached through that host', async ({ 
     await expect(page.getByLabel('端点')).toHaveValue(postgres.endpoint('p1'))
   } finally {
     await host.close()
+  }
+})
+
+test('Patroni is attached with a database login, under the name of its scope', async ({ quorate: { page } }) => {
+  test.skip(!patroniInstalled())
+  const patroni = await PatroniCluster.start()
+  try {
+    await page.getByRole('main').getByRole('button', { name: 'Attach a cluster' }).click()
+    await page.getByLabel('Paste what you have').fill(`patroni://${patroni.endpointOf('p1')}`)
+    await page.getByLabel('Database user').fill(MONITOR.user)
+    await page.getByLabel('Database password').fill('wrong')
+    await page.getByRole('button', { name: 'Test connection' }).click()
+    await expect(page.getByText(`${patroni.databaseOf('p1')} does not accept`)).toBeVisible()
+    await expect(page.getByRole('row', { name: /Standby/ })).toHaveCount(2)
+    await page.screenshot({ path: screenshotPath('attach-database-login') })
+    await page.getByLabel('Database password').fill(MONITOR.password)
+    await page.getByRole('button', { name: 'Test connection' }).click()
+    await expect(page.getByText('User and password are accepted.')).toBeVisible()
+    await expect(page.getByLabel('Name', { exact: true })).toHaveAttribute('placeholder', 'shop')
+    await page.getByRole('button', { name: 'Attach', exact: true }).click()
+    await expect(page.getByText('shop is attached').first()).toBeVisible()
+    await expect(sentence(page)).toContainText('can lose 2')
+  } finally {
+    await patroni.close()
   }
 })

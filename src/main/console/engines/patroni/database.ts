@@ -9,7 +9,7 @@ import { loadTls } from '../pem'
 import { POSTGRES } from '../postgres/description'
 import { connectMember } from '../through'
 import { splitEndpoint } from '../transport'
-import { trouble, TroubleError } from '../trouble'
+import { fromTunnel, trouble, TroubleError } from '../trouble'
 import { databaseAt } from './told'
 
 /** Each refused login is a line in the server's log, and may count towards a lockout. */
@@ -76,17 +76,23 @@ export class Database {
   }
 }
 
+/** `silent` includes a host that cannot be reached, which says nothing about the server. */
+export type Port = 'answers' | 'refused' | 'silent'
+
 /** Whether a PostgreSQL answers at the address. It takes no login. */
-export async function knock(address: string, { tunnels }: Access, timeoutMs: number): Promise<'answers' | 'refused' | 'silent'> {
+export async function knock(address: string, { tunnels }: Access, timeoutMs: number): Promise<Port> {
   const tunnel = tunnels?.open(splitEndpoint(address)) ?? null
   const line = new Line(address, { tls: null, auth: null, tunnel })
   const socket = line.plain()
   socket.write(KNOCK)
-  const answer = Promise.race([once(socket, 'data'), once(socket, 'close')]).then(([part]) => /^[NGE]/.test(String(part)), () => false)
-  const answers = await orAfter(answer, timeoutMs, null)
+  const port = await orAfter(Promise.race([once(socket, 'data'), once(socket, 'close')]).then(
+    ([part]): Port => (/^[NGE]/.test(String(part)) ? 'answers' : 'refused'),
+    ({ code = '' }: NodeJS.ErrnoException): Port => (['ECONNREFUSED', 'ECONNRESET', 'EPIPE'].includes(code) ? 'refused' : 'silent'),
+  ), timeoutMs, 'silent')
+  const isBlocked = tunnel?.failure && fromTunnel(address, tunnel.via, tunnel.failure).reachability !== 'refused'
   line.close()
   tunnel?.close()
-  return answers === null ? 'silent' : answers ? 'answers' : 'refused'
+  return isBlocked ? 'silent' : port
 }
 
 export const openCanary: NonNullable<Driver['openCanary']> = async ({ endpoint, clientAddress }, access): Promise<CanaryConnection> => {

@@ -6,7 +6,7 @@ import { driverOf } from '../session'
 import { connectMember } from '../through'
 import { trouble, type Trouble } from '../trouble'
 import { ApiSession } from './api'
-import { Database, knock } from './database'
+import { Database, knock, type Port } from './database'
 import { PATRONI } from './description'
 import { merged } from './merged'
 import { DEFAULT_SETTINGS } from './pages'
@@ -34,7 +34,7 @@ function connectOther(endpoint: string, access: Access) {
 }
 
 interface Around {
-  readonly port: Awaited<ReturnType<typeof knock>>
+  readonly port: Port
   readonly other: Told | null
 }
 
@@ -85,7 +85,9 @@ export class PatroniMember implements Member {
     const [last, cluster] = [this.#last, other && currentCluster(other)]
     const silentForMs = performance.now() - this.#answeredAtMs
     const isPaused = (other ?? last)?.own.pause === true
-    if (port === 'answers' || database?.ok) {
+    // A server that shuts down still answers a knock.
+    const isLeaving = database?.ok === false && database.trouble.reachability === 'refused'
+    if (database?.ok || (port === 'answers' && !isLeaving)) {
       const isOutdated = cluster === null && !isPaused && failure.reachability !== 'refused' && silentForMs > STANDING_LASTS_MS
       const inferred = standingIn(cluster, self.name) ?? (isOutdated ? null : this.#standing)
       this.#standing = database?.ok && inferred?.role !== 'standby-leader' ? standingBy(database.answer) : inferred

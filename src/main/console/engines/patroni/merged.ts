@@ -30,19 +30,23 @@ function mergedGroup(patroni: GroupObservation, postgres: GroupObservation, mana
 }
 
 /** The members remain visible through Patroni, so all failures of the login are one issue about the cluster. */
-function withFailure(answer: Answer, { code, reachability, message, hint }: Trouble, hasPassword: boolean): Answer {
-  const { said } = answer
-  const isRunning = said.extras['databaseState'] === 'running'
-  if (reachability !== 'auth-failed' && !isRunning) return answer
-  const reading: Reading = code === 'auth-failed' && !hasPassword && /password/.test(message)
-    ? { rule: 'patroni.db-password', about: null }
-    : { rule: 'patroni.db-login', about: null, detail: `${message} ${hint}` }
-  return { ...answer, said: { ...said, readings: [...said.readings ?? [], reading] } }
+function readingOf({ said }: Answer, { code, reachability, message, hint }: Trouble, hasPassword: boolean): Reading | null {
+  // Patroni keeps its own connection, and as a superuser it may use the reserved ones.
+  if (said.groups[0]?.role === 'primary' && /too many clients|connection slots/.test(message)) {
+    return { rule: 'postgres.connections-exhausted', detail: 'max_connections' }
+  }
+  if (code === 'auth-failed' && !hasPassword && message.includes('password')) return { rule: 'patroni.db-password', about: null }
+  const shouldAnswer = reachability === 'auth-failed' || said.extras['databaseState'] === 'running'
+  return shouldAnswer ? { rule: 'patroni.db-login', about: null, detail: `${message} ${hint}` } : null
 }
 
 export function merged(answer: Answer, database: AskOutcome, hasPassword: boolean): Answer {
-  if (!database.ok) return withFailure(answer, database.trouble, hasPassword)
-  const [{ said }, server] = [answer, database.answer.said]
+  const { said } = answer
+  if (!database.ok) {
+    const reading = readingOf(answer, database.trouble, hasPassword)
+    return reading === null ? answer : { ...answer, said: { ...said, readings: [...said.readings ?? [], reading] } }
+  }
+  const server = database.answer.said
   const [patroni, postgres] = [said.groups[0], server.groups[0]]
   if (patroni === undefined || postgres === undefined) return answer
   const isExpected = ({ rule }: Reading): boolean => patroni.writesRefused === STANDBY_CLUSTER && rule.startsWith('postgres.upstream-')
