@@ -167,3 +167,11 @@ story("the canary's write is confirmed, refused or blocked, and a missing grant 
   await cluster.sql('p1', `revoke update on quorate_canary from ${CANARY.user}`)
   await expect(canary.write()).rejects.toThrow('permission denied')
 })
+
+story('a look at the one address that was given, while that server is down, claims no outage', async () => {
+  const cluster = await started()
+  await cluster.servers.kill('p1')
+  const { stdout, stderr } = await run('observe', `postgres://${cluster.endpoint('p1')}`, '--user', MONITOR.user, '--password-file', cluster.servers.file('password', MONITOR.password))
+  expect(stdout + stderr).toMatch(/give the address of another member/i)
+  expect(stdout + stderr).not.toMatch(/Writes have stopped|Quorum lost/)
+})
