@@ -1,6 +1,6 @@
 /** What was recorded: samples for charts, events, and every change of every observation. */
 import * as v from 'valibot'
-import type { ClusterMoment, NodeObservation } from '../core/observation'
+import type { ClusterMoment, EngineMetricName, NodeObservation } from '../core/observation'
 import { METRICS, type MetricName } from '../core/observe'
 import { call, stream } from './define'
 import { clusterId, groupId, nodeId, timeMs } from './fields'
@@ -27,9 +27,11 @@ export interface SeriesPoints {
   readonly stepMs: number
 }
 
+const engineMetric = v.custom<EngineMetricName>((name) => typeof name === 'string' && /^[a-z0-9-]{1,31}\.[a-z0-9-]{1,60}$/.test(name))
+
 export const seriesQuerySchema = v.object({
   clusterId,
-  metrics: v.pipe(v.array(v.picklist(METRICS)), v.minLength(1), v.maxLength(METRICS.length)),
+  metrics: v.pipe(v.array(v.union([v.picklist(METRICS), engineMetric])), v.minLength(1), v.maxLength(METRICS.length)),
   nodeIds: v.nullable(v.array(nodeId)),
   fromMs: timeMs,
   toMs: timeMs,

@@ -74,4 +74,6 @@ export default {
   'issue.dependency-down.failsafe': '本集群依赖的 {name} 无法写入。在再有成员故障之前，failsafe 模式会保住主节点。',
   'cause.dependency-down': '没有配置存储，领导者无法续锁，也没有成员能够接管。',
   'advice.dependency-down': '先恢复那个集群；本集群随后会自行恢复。',
+  'notice.canaries-set-aside': '金丝雀的设置无法读取，已另存为 {file}。请重新开启它们。',
+  'notice.dependencies-set-aside': '集群之间的依赖关系无法读取，已另存为 {file}。请重新设置。',
 }

@@ -375,6 +375,10 @@ export interface NodeObservation {
 /** Why a member does not answer, as sentences tell it apart. */
 export const silenceOf = ({ reachability, lacksSecret }: NodeObservation): Reachability | 'no-secret' => (lacksSecret ? 'no-secret' : reachability)
 
+/** Members of a managed cluster serve clients at their own endpoint. */
+export const clientAddressOf = ({ clientAddress, source }: NodeObservation, { isManaged }: { readonly isManaged?: boolean }): string | undefined =>
+  (isManaged === true ? source.endpoint : clientAddress)
+
 export const vitalOf = ({ vitals, reachability }: NodeObservation, name: VitalName): Measured<number> =>
   vitals?.[name] ?? unknown(reachability === 'ok' ? 'not-reported' : 'unreachable')
 

@@ -75,6 +75,8 @@ export const CLAIM_SENTENCES = {
   'issue.dependency-down.failsafe': ['name'],
   'cause.dependency-down': [],
   'advice.dependency-down': [],
+  'notice.canaries-set-aside': ['file'],
+  'notice.dependencies-set-aside': ['file'],
 } as const
 
 export const CLAIMS_IN_ENGLISH = {
@@ -153,4 +155,6 @@ export const CLAIMS_IN_ENGLISH = {
   'issue.dependency-down.failsafe': '{name}, which this cluster depends on, takes no writes. Failsafe mode keeps the primary until one more member fails.',
   'cause.dependency-down': 'Without its store, the leader cannot renew its lock and nobody can take over.',
   'advice.dependency-down': 'Restore that cluster first; this one then recovers by itself.',
+  'notice.canaries-set-aside': 'The settings of the canaries could not be read and were set aside as {file}. Switch them on again.',
+  'notice.dependencies-set-aside': 'The dependencies between clusters could not be read and were set aside as {file}. Set them again.',
 } satisfies Readonly<Record<keyof typeof CLAIM_SENTENCES, string>>

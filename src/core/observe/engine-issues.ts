@@ -34,7 +34,7 @@ function readingsAsIssues(survey: Survey, areLayouts: boolean): HealthIssue[] {
       const { rule: code, value, about = id, subject = '', detail = '' } = reading
       if (isLayout !== areLayouts) continue
       // What others say of a member that is away follows from that, and its own issue says more.
-      if (about !== null && survey.byId.get(about)?.answering === false) continue
+      if (about !== null && survey.byId.get(about)?.answering === false && !(stopsWrites && survey.unobserved.has(about))) continue
       const key = [code, about ?? '', subject].join(':')
       const by = [...new Set(found.get(key)?.by).add(id)]
       const words = {

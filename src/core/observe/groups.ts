@@ -30,6 +30,10 @@ export const OF_WRITERS = '@groups'
 /** Whom the members agree to follow; null where they do not, or where it is not known. */
 export const leaderOf = ({ leader }: Pick<ClusterDerivation, 'leader'>): string | null => ('value' in leader ? leader.value : null)
 
+/** The leader, if only one group takes writes; else null. */
+export const soleLeaderOf = (derivation: Pick<ClusterDerivation, 'leader' | 'totals'>): string | null =>
+  ((derivation.totals?.kinds.reduce((sum, { kind, total }) => sum + (takesWrites(kind) ? total : 0), 0) ?? 1) === 1 ? leaderOf(derivation) : null)
+
 /** In a cluster of one group, its id; '' while no group is known. */
 export const onlyGroupId = ({ observations }: ClusterMoment): string => observations.map((each) => dataGroups(each)[0]).find((group) => group !== undefined)?.groupId ?? ''
 

@@ -1,6 +1,6 @@
-import { VITAL_NAMES } from '../observation'
+import { VITAL_NAMES, type EngineMetricName } from '../observation'
 
-/** Every figure that history keeps samples of. */
+/** Every figure that history keeps samples of, beside the metrics that engines declare. */
 export const METRICS = [
   'up', 'rtt-ms', 'epoch', 'last-index', 'committed-index', 'applied-index', 'storage-bytes', ...VITAL_NAMES,
   'lag-entries', 'lag-bytes', 'lag-seconds', 'silent-ms', 'link-rtt-ms', 'link-bytes-per-second', 'link-messages-per-second',
@@ -9,4 +9,4 @@ export const METRICS = [
   'updates-on-one-disk', 'open-conflicts', 'slot-kept-bytes',
 ] as const
 
-export type MetricName = (typeof METRICS)[number]
+export type MetricName = (typeof METRICS)[number] | EngineMetricName

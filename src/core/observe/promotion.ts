@@ -23,7 +23,8 @@ export function ineligibleInWords(survey: Survey): Sentence[] {
   const alike = new Map<string, { readonly why: Ineligibility; readonly members: Voice[] }>()
   for (const voice of survey.voices) {
     const why = ineligible.get(voice.id)
-    if (why === undefined) continue
+    // The words for the failover say that already.
+    if (why === undefined || (why.reason === 'paused' && voice.group?.failover === 'paused')) continue
     const key = `${why.reason} ${why.setting}`
     alike.set(key, { why, members: [...(alike.get(key)?.members ?? []), voice] })
   }

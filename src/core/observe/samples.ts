@@ -28,6 +28,7 @@ export function samplesOf(observation: NodeObservation): Sample[] {
   put('rtt-ms', observation.rttMs)
   put('storage-bytes', observation.storage.usedBytes)
   for (const name of VITAL_NAMES) put(name, observation.vitals?.[name])
+  for (const [name, value] of Object.entries(observation.metrics ?? {})) if (Number.isFinite(value)) put(name as MetricName, value)
   const group = mainGroup(observation)
   if (group !== null) {
     put('epoch', isUnknown(group.fence) ? group.fence : group.fence.value)

@@ -404,7 +404,7 @@ function surveyed(moment: ClusterMoment, nowMs: number, thresholds: Thresholds, 
   // A voter that is cut off from its leader, or has committed more than its leader holds, cannot follow it, whatever it says.
   const able = voters.filter((voice) => !mute.has(voice.id) && !isCutOff(voice) && !isAhead(lost.get(voice.id)) && !isIdleWatcher(voice))
   const statuses = new Map(voices.flatMap(({ id, answering }) => (answering ? [] : [[id, reportedStatus(moment, voices, id, thresholds.staleAfterMs)] as const])))
-  const reportedDown = new Set(voices.flatMap(({ id, observation }) => (statuses.get(id) === 'down' && (isRemote(observation) || observation?.reachability === 'tunnel-down') ? [id] : [])))
+  const reportedDown = new Set(voices.flatMap(({ id, observation }) => (statuses.get(id) === 'down' && observation?.reachability !== 'auth-failed' && (isRemote(observation) || observation?.reachability === 'tunnel-down') ? [id] : [])))
   const lineup = configuration && lineupOf(configuration, moment, byId)
   const reign = view !== null ? { leaderId: null, fence: view.fence, agreeing: view.agreeing, denied: false } : lineup !== null ? reignAlong(lineup, able, thresholds.staleAfterMs) : typeof rule === 'object' ? leaderlessReign(able, needed, partition) : rule === 'primary' ? reignOfPrimary(able, byId) : reignOf(able, byId, rule, reportedDown)
   const waitsFor = primaryIn({ reign, byId })?.group?.waitsFor

@@ -26,12 +26,13 @@ function placeOf(lineup: Lineup, voice: Voice): Pick<TopologyNode, 'place' | 'fe
   return voice.answering && sender.group?.peers.some(({ id }) => id === voice.id) === true ? { place: 'joining', fedBy: sender.id } : { place: 'left-out' }
 }
 
-export function nodesOf({ voices, lineup, deciders }: Survey): TopologyNode[] {
+export function nodesOf({ voices, lineup, deciders, unobserved }: Survey): TopologyNode[] {
   const reignOf = ({ group }: Voice) => (group !== null && leads(group) && !isUnknown(group.fence) ? group.fence : null)
   const reigns = voices.flatMap((voice) => reignOf(voice) ?? [])
   return voices.map((voice) => {
     const own = reignOf(voice)
     const node = lineup === null ? nodeOf(voice) : { ...nodeOf(voice), ...placeOf(lineup, voice), voter: voice.voter || deciders?.byId.get(voice.id)?.voter === true }
+    if (unobserved.has(voice.id)) return { ...node, isUnobserved: true }
     return own !== null && reigns.some((other) => compareFences(own, other) === -1) ? { ...node, isDeposed: true } : node
   })
 }

@@ -57,6 +57,8 @@ export interface TopologyNode {
   readonly heardAtMs: number | null
   readonly fence: Measured<Fence>
   readonly domain?: string
+  /** It does not answer the console, and nothing shows that it has failed. */
+  readonly isUnobserved?: true
   /** It says that it leads, and another member leads in a later epoch. */
   readonly isDeposed?: true
   /** Between two configurations (joint consensus): it votes in this one only. */

@@ -37,7 +37,9 @@ export function isUnobserved({ observation, stale, answering }: Member, status: 
   if (observation === null || stale || answering) return false
   const { reachability, isUnidentified } = observation
   if (isUnidentified === true && !othersAnswer) return true
+  // A member that rejects a login runs, whatever its peers report.
+  if (reachability === 'auth-failed') return true
   if (isDown(reachability) || status === 'down') return false
-  if (reachability === 'auth-failed' || reachability === 'tunnel-down') return true
+  if (reachability === 'tunnel-down') return true
   return isRemote(observation) && (status === 'up' || isVouchedFor || !othersAnswer)
 }

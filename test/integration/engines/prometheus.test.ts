@@ -29,7 +29,7 @@ const bearing = (token: string) => ({ authorization: `Bearer ${token}` })
 
 /** An hour of a member, made of the series on its real page. Each counter rises by 2 a second, and each flush and commit takes 4 to 8 ms. */
 function pastOf(page: string, instance: string, untilMs: number): string[] {
-  const names = [EXPORTED.identity, ...Object.values(EXPORTED.figures)].map(({ metric }) => metric)
+  const names = [EXPORTED.identity, ...Object.values(EXPORTED.figures)].flatMap((each) => each?.metric ?? [])
   return [...page.matchAll(/^(\w+)(?:\{(.*)\})? (\S+)$/gm)].flatMap(([, name = '', labels = '', now]) => {
     if (!names.includes(name) || /grpc_method="(?!Put"|Status")/.test(labels)) return []
     const rises = name.endsWith('_total') || Number(/le="(.*?)"/.exec(labels)?.[1]?.replace('Inf', 'Infinity')) >= 0.008

@@ -131,7 +131,8 @@ export class Health {
     this.members.set(clusterId, topology.nodes)
     this.tick()
     const before = this.books.get(clusterId) ?? EMPTY_BOOK
-    const stale = new Set(topology.nodes.flatMap((node) => (node.stale ? [node.id] : [])))
+    // Losing sight of a member is no recovery from its alerts.
+    const stale = new Set([...topology.nodes.flatMap((node) => (node.stale ? [node.id] : [])), ...(issues.find(({ code }) => code === 'not-observed')?.nodeIds ?? [])])
     const { book, changed, fired } = stepAlerts(before, {
       clusterId, atMs, issues, rules: this.rules.of(clusterId), paused: this.ports.isPaused(clusterId), about: (issue) => this.about(issue),
       isExpected: ({ code, nodeId }) => (code === 'node-failed' ? starting.includes(nodeId ?? '') : starting.length > 0 && OF_ABSENCE.includes(code)),

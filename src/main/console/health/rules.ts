@@ -19,9 +19,9 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
   rule('node-failed', 2_000, 3_000, true),
   rule('not-observed', 2_000, 3_000, true),
   rule('cannot-take-over', 10_000, 5_000, true),
-  rule('canary-refused', 0, 3_000, true),
+  rule('canary-refused', 1_000, 3_000, true),
   rule('canary-failed', 15_000, 3_000, true),
-  rule('dependency-down', 1_000, 2_000, true),
+  rule('dependency-down', 2_000, 2_000, true),
   rule('data-lost', 0, 5_000, true),
   rule('member-damaged', 0, 3_000, true),
   rule('quorum-at-risk', 2_000, 3_000, false),
@@ -51,8 +51,8 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
 
 const ENGINE_RESOLVE_AFTER_MS = 5_000
 
-export const asAlertRule = ({ code, pendingForMs, severity, isEffect, limit, source }: EngineRule): AlertRule =>
-  ({ ...rule(code, pendingForMs, ENGINE_RESOLVE_AFTER_MS, severity !== 'info' && isEffect !== true, limit && { value: limit.value, unit: limit.unit }), source })
+export const asAlertRule = ({ code, pendingForMs, severity, isEffect, stopsWrites, limit, source }: EngineRule): AlertRule =>
+  ({ ...rule(code, pendingForMs, ENGINE_RESOLVE_AFTER_MS, severity !== 'info' && (isEffect !== true || stopsWrites === true), limit && { value: limit.value, unit: limit.unit }), source })
 
 /** The rules of an engine that are switched on, with the limits that the user has set. Without `rules`: as the engine brings them. */
 export function engineLimits(own: readonly EngineRule[], rules: readonly AlertRule[] = []): Pick<Thresholds, 'engineRules'> {

@@ -99,6 +99,7 @@ const TABLE: readonly (readonly [name: string, help: string, read: Read])[] = [
   ['cluster_state', '1 for the state that the cluster is in.', ({ state }) => oneOf('state', WORST_FIRST, state)],
   ['cluster_need', '1 for the attention that the cluster needs.', ({ now }) => (now === null ? [] : oneOf('need', ['needs-you', 'watch', 'well'], now.need))],
   ['cluster_has_quorum', '1 if the cluster has a quorum, 0 if it has lost it. Of several groups the worst counts.', ofCluster((now) => (isHeard(now) ? now.state !== 'no-quorum' : null))],
+  ['cluster_writes', '1 for what is known of writes.', ({ now }) => (now === null ? [] : oneOf('writes', ['accepted', 'partial', 'refused', 'unknown'], now.writes))],
   ['cluster_can_lose_members', 'How many more voters may fail before writes stop; negative if they have. Of several groups the worst counts.', ofCluster(({ margin }) => margin.canLose)],
   ['cluster_groups', 'How many groups of each kind the cluster has, if it has several.', ({ now }) => now?.totals?.kinds.map(({ kind, total }) => [{ kind }, total]) ?? []],
   ['cluster_ailing_groups', 'How many groups are in each condition. A group can be in several.', ({ now }) => Object.entries(now?.totals?.conditions ?? {}).map(([condition, count]) => [{ condition }, count])],
@@ -129,6 +130,8 @@ const TABLE: readonly (readonly [name: string, help: string, read: Read])[] = [
   ['member_answer_seconds', 'How long its last answer took.', ofMembers(({ rttMs }) => inSeconds(rttMs))],
   ['member_storage_bytes', 'The size of its data.', ofMembers(({ storage }) => storage.usedBytes)],
   ['member_storage_quota_bytes', 'The size that its data may reach.', ofMembers(({ storage }) => storage.quotaBytes)],
+  ['member_engine_metric', 'A metric that its engine declares. Durations are in milliseconds, and shares run from 0 to 1.', ({ asked }) =>
+    [...asked.values()].flatMap((said) => Object.entries(said.metrics ?? {}).map(([metric, value]): Line => [{ ...memberLabels(said), metric }, value]))],
   ...VITAL_NAMES.map((vital) => {
     const [name, help] = OF_VITALS[vital]
     return [`member_${name}`, help, ofMembers(({ vitals }) => (name.endsWith('_seconds') ? inSeconds(vitals?.[vital]) : vitals?.[vital]))] as const

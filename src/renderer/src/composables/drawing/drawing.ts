@@ -32,7 +32,7 @@ type Drawn = Pick<TopologyNode, (typeof DRAWN)[number]>
 
 export function glyphOf(node: Drawn, processes: ProcessStates): Glyph {
   if (processes.get(node.id) === 'paused') return 'paused'
-  if (node.reachability === 'unknown') return 'unknown'
+  if (node.reachability === 'unknown' || node.isUnobserved) return 'unknown'
   if (node.reachability === 'stopped') return 'stopped'
   if (node.reachability !== 'ok') return 'down'
   if (isUnknown(node.role)) return 'unknown'

@@ -1,6 +1,6 @@
 /** From observations and recorded samples to values and lines. Pure. */
 import type { SeriesPoints } from '../../../../contract/history'
-import { isUnknown, unknown, vitalOf, type Measured, type NodeObservation } from '../../../../core/observation'
+import { isUnknown, unknown, vitalOf, type EngineMetricName, type Measured, type NodeObservation } from '../../../../core/observation'
 import { pointAt, pointsWithGaps, type ChartPoint } from '../charts/points'
 import type { Row } from './rows'
 
@@ -10,7 +10,12 @@ function shown({ metric }: Row, value: number, atMs: number): number {
   return metric === 'snapshot-taken-at' ? Math.max(0, atMs - value) : value
 }
 
-const figureOf = (metric: Row['metric'], said: NodeObservation): Measured<number | bigint> => (metric === 'rtt-ms' ? said.rttMs : metric === 'storage-bytes' ? said.storage.usedBytes : vitalOf(said, metric))
+const isOfEngine = (metric: string): metric is EngineMetricName => metric.includes('.')
+
+function figureOf(metric: Row['metric'], said: NodeObservation): Measured<number | bigint> {
+  if (isOfEngine(metric)) return said.metrics?.[metric] ?? unknown(said.reachability === 'ok' ? 'not-reported' : 'unreachable')
+  return metric === 'rtt-ms' ? said.rttMs : metric === 'storage-bytes' ? said.storage.usedBytes : vitalOf(said, metric)
+}
 
 /** Whether all members that answer leave this figure out; null if none answers. */
 export function isUnreported(metric: Row['metric'], observations: readonly NodeObservation[]): boolean | null {

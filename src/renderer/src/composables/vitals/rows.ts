@@ -1,13 +1,16 @@
 /** The figures that are shown of each member. */
+import type { EngineMetric } from '../../../../contract/engines'
 import type { IssueCode } from '../../../../core/observe'
-import { VITALS } from '../../../../core/observation'
+import { VITALS, type EngineMetricName, type VitalName } from '../../../../core/observation'
 
-export const UNITS = { ...VITALS, 'rtt-ms': 'ms', 'storage-bytes': 'bytes' } as const
+const UNITS = { ...VITALS, 'rtt-ms': 'ms', 'storage-bytes': 'bytes' } as const
 export type Percentile = 'p50' | 'p99'
 
 export interface Row {
   readonly id: string
-  readonly metric: keyof typeof UNITS
+  readonly metric: keyof typeof UNITS | EngineMetricName
+  /** Of a metric that only one engine has: its unit and its words. */
+  readonly own?: EngineMetric
   /** How the values of members make that of the cluster. */
   readonly whole: 'sum' | 'highest' | 'lowest'
   /** The rule that judges it. */
@@ -32,3 +35,14 @@ export const recentRows = (percentile: Percentile): readonly Row[] => [
 export const DATABASE: Row = { id: 'database', metric: 'storage-bytes', whole: 'highest', issue: 'quota' }
 export const CERTIFICATE: Row = { id: 'certificate', metric: 'certificate-ends-at', whole: 'lowest', issue: 'certificate-expiry' }
 export const COMING_ROWS: readonly Row[] = [DATABASE, CERTIFICATE, { id: 'snapshot', metric: 'snapshot-taken-at', whole: 'highest' }]
+
+export const unitOf = ({ metric, own }: Row) => own?.unit ?? UNITS[metric as keyof typeof UNITS]
+
+/** The rows for the metrics that an engine declares, and the round trip, which the console measures itself. */
+export function engineRows(metrics: readonly (EngineMetric | VitalName)[], percentile: Percentile): readonly Row[] {
+  const shared = recentRows(percentile)
+  const rowsOf = (each: EngineMetric | VitalName | 'rtt-ms'): readonly Row[] => (typeof each === 'string'
+    ? shared.filter(({ metric }) => metric === each.replace(/p50|p99|sustained/, percentile))
+    : [{ id: each.name, metric: each.name, own: each, whole: each.whole, ...(each.rule && { issue: each.rule }) }])
+  return [...new Set([...metrics, 'rtt-ms' as const].flatMap(rowsOf))]
+}

@@ -12,7 +12,7 @@ import { useClusterMoment, useDerivation } from '../moments/moments'
 import { useSteady, useSteadyIn } from '../moments/useSteady'
 import { TIME_LIMITS, useTime } from '../time/time'
 import { isUnreported, pointsOf, valueOf, wholeLine } from './model'
-import { CERTIFICATE, UNITS, type Row } from './rows'
+import { CERTIFICATE, unitOf, type Row } from './rows'
 
 /** Points of one line and of all lines together; an answer must fit the wire. */
 const LIMITS = { pointsMin: 2, pointsMax: 300, allPointsMax: 24_000 } as const
@@ -34,7 +34,8 @@ const isNear = (one: TimeRange, other: TimeRange, everyMs: number): boolean =>
 
 /** Sizes are round in their own unit. */
 function ceilingAbove(row: Row, highest: number): number {
-  const unit = UNITS[row.metric] === 'bytes' ? 1024 ** Math.floor(Math.log2(highest * 1.1 + 1) / 10) : 1
+  if (unitOf(row) === 'share') return niceCeiling(Math.max(1, highest * 105)) / 100
+  const unit = unitOf(row).startsWith('bytes') ? 1024 ** Math.floor(Math.log2(highest * 1.1 + 1) / 10) : 1
   return niceCeiling(Math.max(1, (highest * 1.05) / unit)) * unit
 }
 
@@ -115,15 +116,19 @@ export function useVitals(clusterId: string, rows: Readonly<Ref<readonly Row[]>>
 
 export function useVitalWords(clusterId: string) {
   const derivation = useDerivation(clusterId)
-  const { t } = useI18n()
+  const { t, locale } = useI18n()
+  const wordsOf = ({ own }: Row) => own?.words[locale.value === 'zh-CN' ? 'zh-CN' : 'en']
   const format = useFormat()
   return {
-    titleOf: ({ id, percentile }: Row): string => `${t(`health.rows.${id}`)} ${percentile ?? ''}`.trim(),
+    titleOf: (row: Row): string => wordsOf(row)?.title ?? `${t(`health.rows.${row.id}`)} ${row.percentile ?? ''}`.trim(),
+    hintOf: (row: Row): string => wordsOf(row)?.help ?? t(`health.hints.${row.id}`),
     reasonOf: ({ id, percentile }: Row, why: UnknownReason): string =>
       t(derivation.value?.state === 'stopped' ? 'health.none.stopped'
         : why === 'not-measured' && (percentile || id === 'snapshot') ? `health.none.${id}` : why === 'not-supported' && id === CERTIFICATE.id ? 'health.none.certificate' : `ui.unknownBecause.${why}`),
-    textOf: ({ metric }: Row, value: number): string => {
-      switch (UNITS[metric]) {
+    textOf: (row: Row, value: number): string => {
+      switch (unitOf(row)) {
+        case 'share': return format.value.percent(value)
+        case 'bytes-per-second': return `${format.value.bytes(value)}/${t('ui.units.s')}`
         case 'ms': return `${value < 0 ? '−' : ''}${format.value.milliseconds(Math.abs(value))}`
         case 'bytes': return format.value.bytes(value)
         case 'rate': return `${format.value.number(value, value > 0 && value < 10 ? 1 : 0)}/${t('ui.units.s')}`

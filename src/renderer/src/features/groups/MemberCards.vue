@@ -11,9 +11,9 @@ import { StateMark } from '../../ui'
 const props = defineProps<{ nodes: readonly TopologyNode[]; totals: GroupTotals; kind: GroupKind }>()
 const { t } = useI18n()
 const format = useFormat()
-const cards = computed(() => props.nodes.map(({ id, name, reachability, stale }) => {
+const cards = computed(() => props.nodes.map(({ id, name, reachability, stale, isUnobserved }) => {
   const { groups = 0, leads = 0, neededBy = 0 } = props.totals.members.find(({ nodeId }) => nodeId === id) ?? {}
-  const state = stale ? 'unknown' as const : reachability === 'ok' ? 'quorate' as const : 'no-quorum' as const
+  const state = stale || isUnobserved ? 'unknown' as const : reachability === 'ok' ? 'quorate' as const : 'no-quorum' as const
   const needs = t('groups.cards.needed', { count: format.value.number(neededBy), nouns: t(`groups.nouns.${props.kind}`, neededBy) }, neededBy)
   return { id, name, groups, leads, state, isNeeded: state === 'quorate' && neededBy > 0, advice: state !== 'quorate' ? t('groups.cards.silent') : neededBy > 0 ? needs : t('groups.cards.free') }
 }))

@@ -11,6 +11,7 @@ import SpanChoice from '../../composables/spans/SpanChoice.vue'
 import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
 import { COMING_ROWS, recentRows, type Percentile } from '../../composables/vitals/rows'
 import { useForecast } from '../../composables/vitals/useForecast'
+import { useEngineRows } from '../../composables/vitals/useRows'
 import { useReported, useVitalWords } from '../../composables/vitals/useVitals'
 import { Button, EmptyState, FailureNotice, LoadingState, Segmented } from '../../ui'
 import HeadRow from './HeadRow.vue'
@@ -34,25 +35,26 @@ const scope = ref<'members' | 'whole'>('members')
 const spanMs = ref<number>(SPANS_MIN[1] * 60_000)
 const isLeaderless = computed(() => derivation.value?.store !== undefined || derivation.value?.rule === 'last-view')
 const hasPrimary = computed(() => derivation.value?.rule === 'primary')
-const recent = computed(() => recentRows(percentile.value).filter(({ issue }) => !isLeaderless.value || issue !== 'leader-changes'))
+const declared = useEngineRows(props.clusterId, () => percentile.value)
+const recent = computed(() => (declared.value ?? recentRows(percentile.value)).filter(({ issue }) => !isLeaderless.value || issue !== 'leader-changes'))
 const [rows, coming] = [useReported(props.clusterId, () => recent.value), useReported(props.clusterId, () => COMING_ROWS)]
 const reported = computed(() => [...rows.value, ...coming.value])
 const { titleOf } = useVitalWords(props.clusterId)
-const unreported = computed(() => new Intl.ListFormat(locale.value, { style: 'narrow' }).format([...recent.value, ...COMING_ROWS].filter((row) => !reported.value.includes(row)).map(titleOf)))
+const unreported = computed(() => new Intl.ListFormat(locale.value, { style: 'narrow' }).format([...recent.value, ...(declared.value ? [] : COMING_ROWS)].filter((row) => !reported.value.includes(row)).map(titleOf)))
 const range = useTimeRange(spanMs, props.clusterId)
 const { events, marks } = useMarks(props.clusterId, range)
 
 const opened = ref<string[] | null>(null)
 /** The first is folded when one too many is opened. */
 const open = computed({
-  get: () => (opened.value ?? OPEN_AT_FIRST).filter((id) => reported.value.some((row) => row.id === id)).slice(-LIMITS.chartsMax),
+  get: () => (opened.value ?? declared.value?.map(({ id }) => id).toReversed() ?? OPEN_AT_FIRST).filter((id) => reported.value.some((row) => row.id === id)).slice(-LIMITS.chartsMax),
   set: (ids) => { opened.value = ids },
 })
 function toggle(id: string): void {
   open.value = open.value.includes(id) ? open.value.filter((each) => each !== id) : [...open.value, id].slice(-LIMITS.chartsMax)
 }
 const { query } = useRoute()
-const asked = [...rows.value, ...COMING_ROWS].find(({ id }) => id === query['row'])?.id ?? null
+const asked = typeof query['row'] === 'string' ? query['row'] : null
 /** Rows open by themselves when they go beyond their limit. The user can fold them again. */
 const beyond = computed(() => [...rows.value, ...COMING_ROWS].filter(({ id, issue }) => id === asked || derivation.value?.issues.some(({ code }) => code === issue)).map(({ id }) => id))
 watch(beyond, (now, before) => {

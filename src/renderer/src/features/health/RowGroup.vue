@@ -33,7 +33,7 @@ const emit = defineEmits<{ toggle: [rowId: string] }>()
 const { t, locale } = useI18n()
 const format = useFormat()
 const time = useTime()
-const { titleOf, textOf, reasonOf } = useVitalWords(props.clusterId)
+const { titleOf, hintOf, textOf, reasonOf } = useVitalWords(props.clusterId)
 const { range, crosshair, failure, isLoading, cellsOf, whyNone, chartsOf } = useVitals(props.clusterId, toRef(props, 'rows'), toRef(props, 'wanted'))
 
 const charts = computed(() => chartsOf(() => (props.isWhole ? t('health.whole') : null)).map((chart) => {
@@ -60,7 +60,7 @@ function noteOf(row: Row): string {
   if (props.open.includes(row.id)) return t(failure.value ? 'health.noHistory' : isLoading.value ? 'page.loading' : 'health.noPoints')
   if (row === DATABASE && props.outlook) return props.outlook.text
   const leftMs = row === CERTIFICATE ? Math.min(...cellsOf(row).map(({ value }) => (isUnknown(value) ? Infinity : value))) : Infinity
-  if (leftMs > ENDLESS_MS) return t(`health.hints.${row.id}`)
+  if (leftMs > ENDLESS_MS) return hintOf(row)
   return t('health.firstEnd', { day: new Date((crosshair.value ?? time.atMs) + leftMs).toLocaleDateString(locale.value, { dateStyle: 'medium' }) })
 }
 const root = useTemplateRef<HTMLElement>('root')
@@ -75,7 +75,7 @@ onMounted(() => root.value?.querySelector<HTMLElement>('.asked button')?.focus()
         <button type="button" :aria-expanded="open.includes(row.id)" @click="emit('toggle', row.id)">
           <component :is="open.includes(row.id) ? ChevronDown : ChevronRight" :size="14" aria-hidden="true" />{{ titleOf(row) }}
         </button>
-        <p v-if="isDrawn" class="hint">{{ row === DATABASE && outlook ? outlook.text : t(`health.hints.${row.id}`) }}</p>
+        <p v-if="isDrawn" class="hint" :title="hintOf(row)">{{ row === DATABASE && outlook ? outlook.text : hintOf(row) }}</p>
       </div>
       <div class="middle" role="cell">
         <TimeChart
@@ -111,7 +111,7 @@ button {
 button:hover { background: var(--surface-hover); }
 button svg { flex: none; color: var(--text-3); }
 .hint, .note, .unknown { font-size: var(--text-s); font-weight: var(--weight-normal); color: var(--text-3); }
-.hint { padding: 0 var(--space-2) 0 26px; line-height: 1.3; }
+.hint { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 3; overflow: hidden; padding: 0 var(--space-2) 0 26px; line-height: 1.3; }
 .note { padding: 3px var(--space-1); }
 .middle { min-width: 0; border-right: 1px solid var(--line); }
 .value { display: flex; align-items: center; justify-content: end; padding-right: var(--space-2); white-space: nowrap; }

@@ -11,6 +11,7 @@ import { SPANS_MIN, useTimeRange } from '../../composables/charts/useTimeRange'
 import { wholeOf } from '../../composables/vitals/model'
 import { DATABASE, recentRows, type Row } from '../../composables/vitals/rows'
 import { useForecast } from '../../composables/vitals/useForecast'
+import { useEngineRows } from '../../composables/vitals/useRows'
 import { useReported, useVitals, useVitalWords } from '../../composables/vitals/useVitals'
 
 /** The drawing does not wait for the library of the charts. */
@@ -33,7 +34,8 @@ const { moment } = useClusterMoment(props.clusterId)
 const derivation = useDerivation(props.clusterId)
 const openedAtMs = time.nowMs
 const isIdle = computed(() => time.nowMs - openedAtMs > IDLE_EVERY_MS && derivation.value?.need === 'well' && moment.value?.observations.every((said) => vitalOf(said, 'requests-per-second') === 0))
-const reported = useReported(props.clusterId, () => ROWS)
+const declared = useEngineRows(props.clusterId, () => 'p99')
+const reported = useReported(props.clusterId, () => declared.value ?? ROWS)
 const rows = computed(() => reported.value.slice(0, TILES_MAX))
 const { members, charted, range, failure, isLoading, cellsOf, whyNone, chartsOf } = useVitals(props.clusterId, rows, useTimeRange(SPANS_MIN[1] * 60_000, props.clusterId), {
   everyMs: () => (isIdle.value ? IDLE_EVERY_MS : 0), linesMax: LINES_MAX,
