@@ -1,7 +1,9 @@
 /** Everything a window may say to the console service. */
 import { attachingContract } from './attaching'
+import { canaryContract } from './canary'
 import { clustersContract } from './clusters'
 import { conflictsContract } from './conflicts'
+import { dependenciesContract } from './dependencies'
 import { enginesContract } from './engines'
 import { groupsContract } from './groups'
 import { healthContract } from './health'
@@ -31,6 +33,8 @@ export const consoleContract = {
   ...probeContract,
   ...enginesContract,
   ...attachingContract,
+  ...canaryContract,
+  ...dependenciesContract,
   ...hostsContract,
   ...historyContract,
   ...healthContract,

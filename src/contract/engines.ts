@@ -100,6 +100,9 @@ const password = v.pipe(v.string(), v.maxLength(4096))
 export const engineId = v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]{0,30}$/))
 export const endpointSchema = v.pipe(v.string(), v.trim(), v.regex(/^(\[[0-9a-fA-F:.%]+\]|[^\s:/@]+):\d{1,5}$/), v.check((each) => Number(each.slice(each.lastIndexOf(':') + 1)) < 2 ** 16))
 
+export const loginSchema = v.object({ user: v.pipe(v.string(), v.minLength(1), v.maxLength(256)), password })
+export type Login = v.InferOutput<typeof loginSchema>
+
 /** How to reach a cluster. Files are given as PEM text or as a path the console may read. */
 export const targetSchema = v.object({
   /** Left out: the first engine of the list. */
@@ -118,9 +121,9 @@ export const targetSchema = v.object({
       verify: v.exactOptional(v.picklist(VERIFICATIONS)),
     }),
   ),
-  auth: v.nullable(v.object({ user: v.pipe(v.string(), v.minLength(1), v.maxLength(256)), password, secondPassword: v.exactOptional(password) })),
+  auth: v.nullable(v.object({ ...loginSchema.entries, secondPassword: v.exactOptional(password) })),
   /** The login to the databases that the members manage, if the engine is not the database itself. */
-  dbAuth: v.exactOptional(v.object({ user: v.pipe(v.string(), v.minLength(1), v.maxLength(256)), password })),
+  dbAuth: v.exactOptional(loginSchema),
   /** By the names of the engine's options. */
   options: v.exactOptional(v.pipe(v.record(engineId, v.pipe(v.string(), v.maxLength(256))), v.maxEntries(16))),
   /** The host through which all members are reached over SSH, as `ssh` knows it: their addresses hold there. Left out: they are reached from here. */

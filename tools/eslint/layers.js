@@ -64,6 +64,8 @@ export const LAYERS = [
   row('src/main/listening', [], true),
   row('src/main/console/metrics', ['src/contract', 'src/core', 'src/wire', 'src/main/listening', 'src/main/console/data-directory'], true),
   // Engines say what their members export, and their way to read pages passes tunnels.
+  row('src/main/console/canary', ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines', 'src/main/console/time'], true, ['valibot']),
+  row('src/main/console/dependencies', ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines'], true, ['valibot']),
   row('src/main/console/prometheus', ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines'], true, ['valibot']),
   // How a host is reached: configuration, known keys, connections. The console and the command line use it.
   row('src/main/ssh', ['src/contract', 'src/core'], true, ['ssh2', 'valibot']),

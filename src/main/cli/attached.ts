@@ -48,7 +48,7 @@ export function attachAddress(dataDirectory: string, { target: given, ifAsked }:
   return target.via !== undefined && (ssh.acceptNew === true || ssh.allowCommands === true) ? throughHost(target.via, sshOptions(ssh), dataDirectory, attach) : attach()
 }
 
-function onAttached(dataDirectory: string, name: string, work: (client: ConsoleClient, cluster: ClusterInfo) => Promise<Outcome>): Promise<Outcome> {
+export function onAttached(dataDirectory: string, name: string, work: (client: ConsoleClient, cluster: ClusterInfo) => Promise<Outcome>): Promise<Outcome> {
   return withConsole(dataDirectory, async (client) => {
     const listed = await client.call('clusters.list', {})
     if (!listed.ok) return failed(listed.error)

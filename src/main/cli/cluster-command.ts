@@ -5,6 +5,7 @@ import { checkShards, COMMIT_PROTOCOLS, SHARD_NODES_MAX, SHARD_NODES_MIN, SHARDS
 import type { ProtocolDescription, ProtocolName } from '../../core/machine'
 import { checkShape, OPTION_NAMES, PROTOCOL_NAMES, PROTOCOLS } from '../../core/protocols'
 import { attachAddress, forget } from './attached'
+import { attachedSettingCommands } from './attached-settings'
 import { detach } from './detach'
 import { EXIT_CODES_HELP } from './exit-codes'
 import { dataOption, faultCommand, type Finish } from './fault-command'
@@ -130,6 +131,7 @@ export function clusterCommand(options: ClusterCommandOptions, finish: Finish): 
     .option('--delete-history', 'delete its history, incidents and alert rules too; also of a cluster that is detached already')
   add('forget <name> <member>', 'take a member off the list that its engine has forgotten', (given, name = '', member = '') => forget(given.data, name, member))
   add('status [name]', 'nodes, processes and faults in force', (given, name) => status(given.data, name, given))
+  for (const command of attachedSettingCommands(options.dataDirectory, options.environment, finish)) cluster.addCommand(command)
   cluster.addCommand(faultCommand(options.dataDirectory, finish))
   cluster.addCommand(optionsCommand(options.dataDirectory, finish))
   cluster.addCommand(shardsCommand(options.dataDirectory, finish))
@@ -153,6 +155,8 @@ Examples:
   $ quorate cluster create west --hosts db1,db2,db3 --port 7400
   $ quorate cluster attach db1
   $ quorate cluster attach ${EXAMPLE_ADDRESS} orders
+  $ quorate cluster canary orders on --user canary --password-file canary.txt
+  $ quorate cluster depends shop --on orders
   $ quorate cluster detach orders
   $ quorate observe demo
   $ quorate cluster stop demo

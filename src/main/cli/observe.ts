@@ -110,7 +110,7 @@ async function observeNamed(name: string, { dataDirectory, group }: ObserveOptio
       const view = await (group === null ? connection.call('clusters.view', { clusterId: found.id }) : connection.call('groups.view', { clusterId: found.id, atMs: null, groupId: group }))
       if (!view.ok) return view
       const { moment, derivation, thresholds } = view.value
-      return ok({ cluster: { target: name, id: found.id, name: found.name, engine: found.engine }, moment, derivation: asOf(derivation, Date.now(), thresholds), failure: null })
+      return ok({ cluster: { target: name, id: found.id, name: found.name, engine: found.engine, isManaged: found.isManaged }, moment, derivation: asOf(derivation, Date.now(), thresholds), failure: null })
     })
   } finally {
     await release()

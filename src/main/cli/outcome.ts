@@ -16,13 +16,13 @@ export interface Outcome {
 export const inForm = (outcome: Outcome, isJson = false): Outcome =>
   (isJson && outcome.document !== undefined ? { ...outcome, stdout: `${toPublicJson({ version: JSON_VERSION, ...outcome.document }, 2)}\n` } : outcome)
 
-const REJECTED = ['tls-failed', 'certificate-rejected', 'auth-failed', 'wrong-engine', 'no-rights', 'too-old', 'bad-answer', 'bad-certificate', 'different-clusters', 'host-unknown', 'host-key-changed', 'host-key-revoked', 'login-rejected']
+const REJECTED = ['tls-failed', 'certificate-rejected', 'auth-failed', 'wrong-engine', 'no-rights', 'canary-failed', 'too-old', 'bad-answer', 'bad-certificate', 'different-clusters', 'host-unknown', 'host-key-changed', 'host-key-revoked', 'login-rejected']
 const UNREACHABLE = ['unreachable', 'member-down', 'disconnected', 'no-console', 'host-not-found', 'not-reached', 'no-ssh', 'connection-lost', 'refused', 'no-common-algorithm']
 
 export function exitCodeOf(code: string): ExitCode {
   if (REJECTED.includes(code)) return EXIT.rejected
   if (UNREACHABLE.includes(code)) return EXIT.unreachable
-  if (code === 'usage' || code === 'name-needed' || code === 'invalid-input' || code === 'bad-name') return EXIT.usage
+  if (code === 'usage' || code === 'name-needed' || code === 'circular-dependency' || code === 'invalid-input' || code === 'bad-name') return EXIT.usage
   return EXIT.failed
 }
 

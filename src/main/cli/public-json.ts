@@ -1,6 +1,6 @@
 /** The documented JSON of `observe` (docs/json.md). A change that breaks a reader raises JSON_VERSION. */
 import { toPublicJson } from '../../core/base'
-import { isUnknown, type Claim, type ClusterMoment, type Fence, type GroupObservation, type Measured, type NodeObservation } from '../../core/observation'
+import { clientAddressOf, isUnknown, type Claim, type ClusterMoment, type Fence, type GroupObservation, type Measured, type NodeObservation } from '../../core/observation'
 import type { ClusterDerivation, ConfigurationDerivation, GroupDerivation, HealthIssue, QuorumMargin, StoreDerivation } from '../../core/observe'
 import { inWords } from '../console/words'
 
@@ -13,6 +13,7 @@ export interface ClusterIdentity {
   readonly name: string
   /** "etcd 3.4.23", "Raft". */
   readonly engine: string
+  readonly isManaged?: boolean
 }
 
 const claimed = <Value>(claim: Claim<Value>): Measured<Value> => ('value' in claim ? claim.value : { unknown: claim.unknown })
@@ -21,29 +22,30 @@ const measured = <Value, Shown>(value: Measured<Value>, show: (value: Value) => 
 const publicFence = ({ kind, value, label }: Fence) => ({ kind, value, ...(label === undefined ? {} : { label }) })
 
 function publicGroup(group: GroupObservation) {
-  const { groupId, role, leaderId, fence, members, log, peers, refill, rule = 'majority', route, purpose, store, kind, failover, waitsFor } = group
+  const { groupId, role, leaderId, fence, members, log, peers, refill, rule = 'majority', route, purpose, store, kind, failover, waitsFor, writesRefused, writesInDoubt, ineligible, sources } = group
   return {
     id: groupId, rule, role, leaderId,
     fence: measured(fence, publicFence),
     members: measured(members, (list) => list.map(({ id, name, address, voter, witness, half }) => ({ id, name, address, voter, ...(witness === true ? { witness } : {}), ...(half === undefined ? {} : { half }) }))),
     log: { firstAvailable: log.firstAvailable, last: log.last, persisted: log.persisted, committed: log.committed, applied: log.applied },
-    peers: peers.map(({ id, name, stage, position, lag, flow, stages, sync, isSubscriber }) => ({ id, ...(name === undefined ? {} : { name }), stage, position, lag, flow, ...(stages && { stages }), ...(sync && { sync }), ...(isSubscriber && { isSubscriber }) })),
+    peers: peers.map(({ id, name, stage, position, lag, flow, stages, sync, isSubscriber, isArchiver }) => ({ id, ...(name === undefined ? {} : { name }), stage, position, lag, flow, ...(stages && { stages }), ...(sync && { sync }), ...(isSubscriber && { isSubscriber }), ...(isArchiver && { isArchiver }) })),
     ...(group.slots && { slots: group.slots }),
     ...(refill === undefined ? {} : { refill }), ...(group.followsUnnamed && { followsUnnamed: true }),
     ...(route && { route }), ...(purpose && { purpose }), ...(store && { store }), ...(kind && { kind }), ...(group.needed !== undefined && { needed: group.needed }), ...(failover && { failover }), ...(waitsFor && { waitsFor }),
+    ...(writesRefused && { writesRefused }), ...(writesInDoubt && { writesInDoubt }), ...(ineligible && { ineligible }), ...(sources && { sources }),
   }
 }
 
-function publicNode(observation: NodeObservation) {
-  const { nodeId, name, source, reachability, reason, atMs, rttMs, version, groups, links, alarms, storage, vitals = {}, extras } = observation
+function publicNode(observation: NodeObservation, cluster: ClusterIdentity) {
+  const { nodeId, name, source, reachability, reason, atMs, rttMs, version, groups, links, alarms, storage, vitals = {}, metrics = {}, extras, canary } = observation
   return {
-    id: nodeId, name, endpoint: source.endpoint, path: source.path, reachability, reason: reason ?? null, atMs, rttMs, version,
+    id: nodeId, name, endpoint: source.endpoint, clientAddress: clientAddressOf(observation, cluster) ?? null, path: source.path, reachability, reason: reason ?? null, atMs, rttMs, version,
     groups: groups.map(publicGroup),
     links: links.map(({ peerId, connected, rttMs: linkRttMs, bytesPerSecond, messagesPerSecond, silentForMs }) =>
       ({ peerId, connected, rttMs: linkRttMs, bytesPerSecond, messagesPerSecond, silentForMs })),
     alarms: alarms.map(({ code, text, about }) => ({ code, text, ...(about === undefined ? {} : { about }) })),
     storage: { usedBytes: storage.usedBytes, inUseBytes: storage.inUseBytes, quotaBytes: storage.quotaBytes },
-    vitals, extras,
+    vitals, metrics, extras, ...(canary && { canary }),
   }
 }
 
@@ -86,14 +88,15 @@ function publicSummary(derivation: ClusterDerivation) {
 
 /** 64-bit numbers as decimal strings, unknown as {"unknown": why}. */
 export function observationJson(cluster: ClusterIdentity, moment: ClusterMoment, derivation: ClusterDerivation, indent = 2): string {
+  const dependency = moment.observations.find((each) => each.dependency)?.dependency
   const told = {
     version: JSON_VERSION,
     target: cluster.target,
     atMs: derivation.atMs,
     cluster: { id: cluster.id, name: cluster.name, engine: cluster.engine },
     expected: moment.expected.map(({ id, name, endpoint, voter }) => ({ id, name, endpoint, voter })),
-    nodes: moment.observations.map(publicNode),
-    summary: publicSummary(derivation),
+    nodes: moment.observations.map((each) => publicNode(each, cluster)),
+    summary: { ...publicSummary(derivation), ...(derivation.isReadOnly && { isReadOnly: true }), ...(dependency && { dependsOn: dependency }) },
   }
   return toPublicJson(told, indent)
 }

@@ -1,6 +1,8 @@
 /** One round of observations for a person at a terminal. */
+import type { EngineMetric } from '../../contract/engines'
 import { isUnknown, positionLabel, type ClusterMoment, type Measured, type NodeObservation, type Position } from '../../core/observation'
-import { bytesInWords, countInWords, durationInWords, type ClusterDerivation, type ConfigurationDerivation, type PairLag, type StoreDerivation, type TopologyNode } from '../../core/observe'
+import { bytesInWords, countInWords, durationInWords, soleLeaderOf, type ClusterDerivation, type ConfigurationDerivation, type HealthIssue, type PairLag, type StoreDerivation, type TopologyNode } from '../../core/observe'
+import { ENGINES } from '../console/engines'
 import { inWords } from '../console/words'
 import { printable } from './outcome'
 import type { ClusterIdentity } from './public-json'
@@ -106,6 +108,25 @@ function lockLines(observations: readonly NodeObservation[]): string[] {
   return [...holders].map((holder) => `  ${String(holder)} holds it (as told by ${observations.flatMap(({ name, extras }) => (extras['lockHolder'] === holder ? [name] : [])).join(', ')})`)
 }
 
+const METRICS = new Map(ENGINES.flatMap(({ metrics = [] }) => metrics.flatMap((each) => (typeof each === 'string' ? [] : [[each.name, each] as const]))))
+/** With more members the table of metrics would be too wide; `--json` has them. */
+const METRIC_COLUMNS_MAX = 7
+
+const IN_UNIT: Readonly<Record<EngineMetric['unit'], (value: number) => string>> = {
+  count: (value) => countInWords(Math.round(value)), rate: (value) => `${value}/s`, bytes: bytesInWords, 'bytes-per-second': (value) => `${bytesInWords(value)}/s`,
+  ms: durationInWords, share: (value) => `${Math.round(value * 100)} %`,
+}
+
+function metricLines(observations: readonly NodeObservation[]): string[] {
+  const members = observations.filter(({ metrics }) => metrics !== undefined)
+  const rows = [...METRICS.values()].filter(({ name }) => members.some(({ metrics }) => metrics?.[name] !== undefined)).map(({ name, unit, words }) =>
+    ['', words.en.title, ...members.map(({ metrics }) => (metrics?.[name] === undefined ? UNKNOWN : IN_UNIT[unit](metrics[name])))])
+  return rows.length === 0 || members.length > METRIC_COLUMNS_MAX ? [] : ['', 'Metrics', ...columnLines([['', 'METRIC', ...members.map(({ name }) => name)], ...rows])]
+}
+
+const issueLines = ({ severity, sentence, advice }: HealthIssue): string[] =>
+  [`  ${severity}: ${inWords(sentence)}`, ...(severity === 'critical' ? [`    What to do: ${inWords({ key: advice, parameters: sentence.parameters })}`] : [])]
+
 export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment, derivation: ClusterDerivation): string {
   const names = new Map([...moment.expected, ...(moment.outsiders ?? []),
     ...moment.observations.map((each) => ({ id: each.nodeId, name: each.name }))].map(({ id, name }) => [id, name]))
@@ -116,12 +137,14 @@ export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment
   lines.push(...memberTable(byName, derivation, nameOf))
   const silent = byName.filter((each) => each.reason !== undefined)
   if (silent.length > 0) lines.push('', ...silent.map(({ name, reason = '' }) => (reason.startsWith(`${name} `) ? `  ${reason}` : `  ${name}: ${reason}`)))
+  const leader = byName.find(({ nodeId }) => nodeId === soleLeaderOf(derivation))
+  if (leader?.clientAddress !== undefined) lines.push('', `Applications reach ${leader.name} at ${leader.clientAddress}`)
   const lock = lockLines(byName)
   if (lock.length > 0) lines.push('', 'Lock', ...lock)
   if (derivation.configuration) lines.push('', 'Who belongs', ...configurationLines(derivation.configuration, nameOf))
   if (derivation.store) lines.push('', 'Replication', ...storeLines(derivation.store, nameOf))
   else if (derivation.lag.length > 0) lines.push('', `Replication${ofGroup}`, ...lagLines(derivation, nameOf, new Set(moment.observations.flatMap((each) => (each.reachability === 'ok' ? [each.nodeId] : [])))))
-  lines.push(...slotLines(moment))
+  lines.push(...slotLines(moment), ...metricLines(byName))
   const alarms = moment.observations.flatMap((each) => each.alarms.map((alarm) => `  ${each.name}${alarm.about === undefined ? '' : ` accuses ${nameOf(alarm.about)}`}: ${alarm.code}: ${alarm.text}`))
   if (alarms.length > 0) lines.push('', 'Alarms', ...alarms)
   if (derivation.disagreements.length > 0) {
@@ -130,6 +153,6 @@ export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment
       lines.push(`  ${inWords({ key: `about.${about}`, parameters: {} })}: ${views.map(({ value, nodeIds }) => `${nameOf(value)} (${nodeIds.map(nameOf).join(', ')})`).join(' · ')}`)
     }
   }
-  if (derivation.issues.length > 0) lines.push('', 'Issues', ...derivation.issues.map((issue) => `  ${issue.severity}: ${inWords(issue.sentence)}`))
+  if (derivation.issues.length > 0) lines.push('', 'Issues', ...derivation.issues.flatMap(issueLines))
   return printable(lines.map(oneLine).join('\n'))
 }

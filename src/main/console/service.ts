@@ -9,19 +9,21 @@ import type { ConsoleSentenceKey } from '../../contract/console-sentences'
 import type { LoadState } from '../../contract/load'
 import type { SandboxState } from '../../contract/sandbox'
 import { SETTINGS_DEFAULTS, settingsSchema, type SystemStatus } from '../../contract/system'
-import { thresholdsFor, type Thresholds } from '../../core/observe'
+import { thresholdsFor, type SentenceKey, type Thresholds } from '../../core/observe'
 import type { Channel } from '../../wire/channel'
 import type { Handlers } from '../../wire/handlers'
 import { serveChannel } from '../../wire/serve'
 import { openAllowedCommands } from './allowed-commands'
 import { inBackground } from './background'
 import { BadgeKeeper, badgeOf } from './badge'
+import { Canaries, canariesSchema } from './canary'
 import { clusterHandlers } from './cluster-handlers'
 import { conflictHandlers } from './conflicts'
 import { transactionHandlers } from './transactions'
 import { openCommandSocket, type CommandSocket } from './command-socket'
 import { BRIEF_HOLDER, COMMAND_HOLDER, openDataDirectory, openDocument, UnreadableFile, type DataDirectory, type DataDirectoryCode } from './data-directory'
-import { engineOf, Engines } from './engines'
+import { Dependencies, dependenciesSchema } from './dependencies'
+import { canFire, engineOf, Engines } from './engines'
 import { consoleEvent, endedEvent, GAP_TOLD_FROM_MS, operationEvents } from './events'
 import { groupHandlers } from './group-handlers'
 import { hostHandlers } from './host-handlers'
@@ -97,6 +99,8 @@ export class ConsoleService {
   private readonly probes: Probes
   private readonly theory: TheoryRuns
   private readonly engines: Engines
+  private readonly canaries: Canaries
+  private readonly dependencies: Dependencies
   private readonly prometheus: Prometheus
   private readonly usedHosts: UsedHosts
   private readonly sleep: SleepWatch
@@ -155,6 +159,11 @@ export class ConsoleService {
     this.probes = openProbes(this.sandboxOptions(), this.live, this.recorder.health)
     this.theory = openTheory(options, directory.file('theory-scratch'), createConsole)
     this.engines = this.openEngines()
+    const { attached } = this.engines
+    this.canaries = new Canaries({ ...options, attached, viewOf: this.live.view, stored: this.document('canaries.json', canariesSchema, [], 'notice.canaries-set-aside') })
+    this.dependencies = new Dependencies({
+      attached, clusters: this.registry, derivationOf: this.live.told, stored: this.document('dependencies.json', dependenciesSchema, [], 'notice.dependencies-set-aside'),
+    })
     this.metrics = new Metrics({ ...options, directory, notices: this.notices, portOwner, clusters: this.registry.list, viewOf: this.live.toldView, alertsOf: (clusterId) => this.recorder.health.open(clusterId) })
     this.prometheus = new Prometheus({
       ...options, kept: this.document('prometheus.json', sourcesSchema, [], 'notice.prometheus-set-aside'), tunnels: this.tunnels, targetOf: (clusterId) => this.engines.targetOf(clusterId),
@@ -213,7 +222,7 @@ export class ConsoleService {
   private async end(): Promise<void> {
     const { recorder, options } = this
     clearTimeout(this.nextRound)
-    for (const part of [this.sleep, this.roaming, this.live, this.engines, this.metrics, this.prometheus, this.usedHosts, this.updates]) part?.close()
+    for (const part of [this.sleep, this.roaming, this.live, this.canaries, this.engines, this.metrics, this.prometheus, this.usedHosts, this.updates]) part?.close()
     this.observing?.event(consoleEvent('console-stopped', 'event.console-stopped', { atMs: options.nowMs(), clusterId: null }))
     const timer = new Promise<void>((resolve) => void setTimeout(resolve, STOP_TIMEOUT_MS).unref())
     await Promise.race([Promise.all([this.theory.close(), this.probes.close().then(() => this.sandbox.close())]), timer])
@@ -242,7 +251,7 @@ export class ConsoleService {
     else options.log.warn(`${opened.error.message} ${opened.error.hint ?? ''}`)
   }
 
-  private document<Schema extends v.GenericSchema>(name: string, schema: Schema, fallback: v.InferOutput<Schema>, noticeKey: ConsoleSentenceKey) {
+  private document<Schema extends v.GenericSchema>(name: string, schema: Schema, fallback: v.InferOutput<Schema>, noticeKey: ConsoleSentenceKey | SentenceKey) {
     const document = openDocument(this.directory.file(name), schema, fallback, this.options.nowMs)
     if (document.setAsideAs !== null) this.notices.raise(noticeKey, 'warning', noticeKey, { file: document.setAsideAs })
     return document
@@ -271,7 +280,7 @@ export class ConsoleService {
     const { secrets, nowMs, log } = this.options
     return new Engines({
       secrets, nowMs, log, clusters: this.registry, tunnels: this.tunnels,
-      onObservation: this.live.observed,
+      onObservation: (observation) => this.live.observed(this.dependencies.stamp(this.canaries.stamp(observation))),
       onExpected: (clusterId, expected) => this.live.expected(clusterId, expected),
       onAttached: ({ id, name }) => {
         this.tellOfSecrets()
@@ -323,6 +332,8 @@ export class ConsoleService {
   private settled(settled: Settled): void {
     if (!this.registry.get(settled.moment.clusterId)) return
     this.observing?.settled(settled)
+    // A console that one command has opened writes to no cluster.
+    if (this.options.onlyHosts !== true) this.canaries.observe(settled)
     if (settled.changed) this.badge.settled(settled.derivation)
   }
 
@@ -348,7 +359,7 @@ export class ConsoleService {
     this.before.delete(clusterId)
     if (keepsHistory) this.recorder.detach(clusterId)
     else this.recorder.forget(clusterId)
-    this.prometheus.forget(clusterId)
+    for (const part of [this.prometheus, this.canaries, this.dependencies]) part.forget(clusterId)
   }
 
   private status(): SystemStatus {
@@ -387,7 +398,12 @@ export class ConsoleService {
       ...this.probes.handlers, ...this.theory.handlers,
       ...hostHandlers({ desk: this.desk, ways: this.ways, used: this.usedHosts }),
       ...engines.handlers,
+      ...this.canaries.handlers, ...this.dependencies.handlers,
       ...recorder.handlers,
+      'health.rules': (scope) => {
+        const [rules, { clusterId }] = [recorder.health.handlers['health.rules'](scope), scope]
+        return rules.ok && clusterId !== undefined ? ok(rules.value.filter(({ code }) => canFire(code, engines.attached(clusterId)))) : rules
+      },
       ...recorder.receivers.handlers,
       ...this.metrics.handlers,
       ...this.prometheus.handlers,

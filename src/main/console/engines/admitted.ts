@@ -21,5 +21,7 @@ export function admitted(endpoint: string, engine: EngineDescription, outcome: A
   if (!outcome.ok) return outcome
   const { clusterId, memberId, members } = outcome.answer
   if ((clusterId?.length ?? 0) > TEXT_CHARACTERS_MAX || (memberId !== null && !v.is(nodeId, memberId))) return { ok: false, trouble: badAnswer(endpoint, engine, 'its id is empty or too long') }
-  return { ok: true, answer: { ...outcome.answer, members: members?.filter(({ id }) => v.is(nodeId, id)).map(plain) ?? null } }
+  const { clientAddress, ...without } = outcome.answer.said
+  const said = clientAddress === undefined || isDialable(clientAddress) ? outcome.answer.said : without
+  return { ok: true, answer: { ...outcome.answer, said, members: members?.filter(({ id }) => v.is(nodeId, id)).map(plain) ?? null } }
 }

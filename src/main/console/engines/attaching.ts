@@ -27,7 +27,7 @@ async function whoAnswers(host: string, given: Target['tls'], tunnels: Tunnels |
     ({ endpoint, ...(await throughTunnel(tunnels, endpoint, (tunnel) => recognise(endpoint, { tls: tls.value, tunnel }, engines))) })))
   const found = answers.find(({ engine }) => engine !== null) ?? answers.find(({ trouble }) => trouble === null)
   if (found !== undefined) return ok({ engine: found.engine?.id ?? null, endpoint: found.endpoint, isSecure: found.isSecure })
-  const trouble = answers[0]?.trouble
+  const trouble = (answers.find((each) => each.trouble?.code === 'wrong-engine') ?? answers[0])?.trouble
   return trouble && (hasPort || trouble.step !== 'tcp') ? fail(trouble.code, trouble.message, trouble.hint)
     : fail('unreachable', `No engine answers at its usual port of ${host}.`, 'Give the port too, or a host to go through.')
 }

@@ -85,6 +85,8 @@ export interface Expected extends EngineDescription {
   readonly synonyms?: Readonly<Record<string, string>>
   /** Loads what reads pasted texts, and finds the engine on a host. */
   atHand?(): Promise<{ readonly AT_HAND: AtHand }>
+  /** Members are polled at a management port, which may be closed while they serve clients. */
+  readonly isSidePort?: true
   /** No user gets in without a password. */
   readonly needsPassword?: true
   /** Any client can make the members name an address. So passwords go only to hosts that are vouched for (`vouched.ts`). */
@@ -108,6 +110,10 @@ export interface Driver {
   readonly examine: (endpoint: string, access: Access, greeting: Greeting, deadlineMs: number) => Promise<Examined>
   /** Connects and logs in with `access.auth`, the canary's own login, or throws. `endpoint` and `clientAddress` are the leader's. */
   readonly openCanary?: (leader: { readonly endpoint: string; readonly clientAddress: string | undefined }, access: Access) => Promise<CanaryConnection>
+  /** If the engine keeps its lock in a store: a key there whose value proves that the store is this cluster's. */
+  readonly storeKeys?: (engineClusterId: string) => { readonly key: string; readonly value: string } | null
+  /** If the engine can be such a store. Null if the key is missing or cannot be read. Never throws. */
+  readonly readKey?: (endpoint: string, access: Access, key: string) => Promise<string | null>
 }
 
 export interface CanaryConnection {

@@ -1,4 +1,4 @@
-/** The engines domain: clusters that others run, attached by the addresses of their members, observed, and never written to. */
+/** The engines domain: clusters that others run, attached by the addresses of their members, and observed. */
 import { randomBytes } from 'node:crypto'
 import * as v from 'valibot'
 import type { attachingContract } from '../../../contract/attaching'
@@ -23,7 +23,8 @@ import { noSecrets, unknownEngine } from './trouble'
 
 export { draftOfAddress, exampleOf, notationsOf, splitAddress, type Address } from './address'
 export { whatRuns } from './attaching'
-export type { Engine } from './engine'
+export type { CanaryConnection, Engine } from './engine'
+export { canFire } from './listed-rules'
 export { ObservedCluster } from './observed'
 export { loadTls } from './pem'
 export type { EnginesPorts, Tunnels } from './ports'
@@ -44,6 +45,9 @@ interface Ports extends EnginesPorts {
   readonly clusters: EnginesPorts['clusters'] & DetachedList
   readonly onDetached: (clusterId: string, keepsHistory?: boolean) => void
 }
+
+/** What other domains may use of an attached cluster. `target` has no secrets. */
+export type AttachedCluster = Pick<Attached, 'engine' | 'observed'> & { readonly target: Target }
 
 interface Tried extends Probed {
   readonly engine: Engine
@@ -131,6 +135,11 @@ export class Engines {
 
   has(clusterId: string): boolean {
     return this.#attached.has(clusterId)
+  }
+
+  readonly attached = (clusterId: string): AttachedCluster | null => {
+    const found = this.#attached.get(clusterId)
+    return found === undefined ? null : { engine: found.engine, observed: found.observed, target: found.record.target }
   }
 
   /** How a cluster is reached, without its secrets. */

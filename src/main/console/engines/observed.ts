@@ -3,12 +3,13 @@ import type { Target } from '../../../contract/engines'
 import { diff } from '../../../core/base'
 import { silentObservation, type ClusterMoment, type ExpectedMember, type NodeObservation } from '../../../core/observation'
 import { isDialable } from './admitted'
-import type { About, Answer, AskOutcome, Engine, Member } from './engine'
+import type { About, Access, Answer, AskOutcome, Engine, Member } from './engine'
 import { DISCOVERY_ROUNDS_MAX, HINT_RETRY_MS, MEMBERS_MAX, OBSERVE_TIMEOUT_MS } from './limits'
 import { afterAnswer, afterEntrance, canonical, endpointId, expectedOf, knownIn, listKey, memberAt, newMembership, targetsOf, without, type Heard, type Membership, type Place } from './membership'
 import type { TlsMaterial } from './pem'
 import type { Tunnels } from './ports'
 import { connectMember } from './through'
+import { splitEndpoint } from './transport'
 import { notVouched, trouble, type Trouble } from './trouble'
 import { afterVouching, isVouched, provesMembers } from './vouched'
 import { Trails } from './went-back'
@@ -38,7 +39,7 @@ export class ObservedCluster {
   readonly #asking = new Map<string, Promise<NodeObservation>>()
   readonly #latest = new Map<string, NodeObservation>()
   /** By member: what its last answer told beside the observation. */
-  readonly #named = new Map<string, Pick<Answer, 'members' | 'hints' | 'moreToTell' | 'label' | 'repeatsMembers' | 'membersVersion'>>()
+  readonly #named = new Map<string, Pick<Answer, 'members' | 'hints' | 'moreToTell' | 'label' | 'repeatsMembers' | 'membersVersion' | 'canaryGroupId'>>()
   /** By member: its last word on who is who, if that left the membership as it is. The same word again needs no work. */
   readonly #agreed = new Map<string, Heard>()
   /** When each hint was last followed. */
@@ -74,6 +75,17 @@ export class ObservedCluster {
     for (const { label } of this.#named.values()) if (label !== undefined) return label
     for (const { version } of this.#latest.values()) if (typeof version === 'string') return `${name} ${version}`
     return name
+  }
+
+  /** Undefined unless several groups take writes. */
+  get canaryGroupId(): string | undefined {
+    return [...this.#named].find(([id, { canaryGroupId }]) => canaryGroupId !== undefined && this.#latest.get(id)?.reachability === 'ok')?.[1].canaryGroupId
+  }
+
+  /** For a connection beside the polls; the caller closes its tunnel. Null if the member may not get the password. */
+  accessTo(endpoint: string, auth = this.#options.target.auth): Access | null {
+    const { tls, tunnels, target: { options } } = this.#options
+    return this.#mayGet(auth, endpoint) ? { tls, auth, options, tunnel: tunnels?.open(splitEndpoint(endpoint)) ?? null, ...(tunnels && { tunnels }) } : null
   }
 
   moment(): ClusterMoment {
@@ -190,9 +202,12 @@ export class ObservedCluster {
       source: { endpoint: target.endpoint, path: this.#options.tunnels === null ? 'direct' : 'ssh' },
     }
     if (!outcome.ok) {
-      const { reachability, message, hint, lacksSecret, unreachedHost } = outcome.trouble
+      const { message, hint, lacksSecret, unreachedHost } = outcome.trouble
+      const reachability = outcome.trouble.reachability === 'refused' && this.#runsBehindClosedPort(target.nodeId) ? 'unknown' : outcome.trouble.reachability
+      const clientAddress = this.#latest.get(target.nodeId)?.clientAddress
       return {
-        ...silentObservation(about, reachability, `${message} ${hint}`), ...(lacksSecret && { lacksSecret }), ...(unreachedHost !== undefined && { unreachedHost }),
+        ...silentObservation(about, reachability, `${message} ${hint}`), ...(clientAddress !== undefined && { clientAddress }),
+        ...(lacksSecret && { lacksSecret }), ...(unreachedHost !== undefined && { unreachedHost }),
         ...(this.#membership.members.length === 0 && { isUnidentified: true }),
       }
     }
@@ -225,6 +240,12 @@ export class ObservedCluster {
     return { ...said, ...about, nodeId: memberId, name: name === '' ? memberId : name, ...(wentBack && { readings: [...(said.readings ?? []), wentBack] }) }
   }
 
+  /** A closed management port proves no failure while the others report the member up. */
+  #runsBehindClosedPort(nodeId: string): boolean {
+    const reports = this.#options.engine.isSidePort === true ? [...this.#latest.values()].map(({ peerStatus }) => peerStatus?.[nodeId]) : []
+    return reports.includes('up') && !reports.includes('down')
+  }
+
   #hear(heard: Heard & { readonly dropsNobody: boolean | undefined }): void {
     if (diff(this.#agreed.get(heard.memberId), heard) === undefined) return
     // Only members are remembered, since a stranger can answer under ever new ids.
@@ -243,9 +264,13 @@ export class ObservedCluster {
     if (!this.#closed) this.#options.onMembership?.(next)
   }
 
+  #mayGet(auth: Target['auth'], endpoint: string): boolean {
+    return this.#options.engine.hasHearsay !== true || auth === null || provesMembers(this.#options.tls) || isVouched(this.#membership, endpoint)
+  }
+
   #memberAt(endpoint: string): Member & { readonly isTrusted: boolean } {
     const { engine, tls, tunnels, target: { auth, dbAuth, options } } = this.#options
-    const isTrusted = engine.hasHearsay !== true || auth === null || provesMembers(tls) || isVouched(this.#membership, endpoint)
+    const isTrusted = this.#mayGet(auth, endpoint)
     const known = this.#members.get(endpoint)
     if (known?.isTrusted === isTrusted) return known
     known?.close()

@@ -11,6 +11,7 @@ import NeedMark from '../../composables/ranking/NeedMark.vue'
 import StateSentence from '../../composables/ranking/StateSentence.vue'
 import { Badge, Button, EmptyState, Spinner, StaleBadge } from '../../ui'
 import { pagesOf } from '../cluster-pages'
+import ClusterLinks from './ClusterLinks.vue'
 import ClusterMenu from './ClusterMenu.vue'
 import ErrorBoundary from './ErrorBoundary.vue'
 
@@ -71,6 +72,7 @@ const group = computed({
         <Badge v-if="need" class="need" :class="{ behind: isRankBehind }" :tone="TONES[need]">{{ t(`overview.needs.${need}`) }}</Badge>
         <StateSentence :sentence="status?.sentence" />
       </p>
+      <ClusterLinks :cluster="cluster" />
       <nav class="tabs" :aria-label="t('shell.tabs.label')">
         <RouterLink v-for="tab in tabs" :key="tab" class="tab" :to="{ name: tab, params: { clusterId }, query: group !== null && OF_ONE_GROUP.includes(tab) ? { group } : {} }">
           {{ t(tab === 'groups' && totals && !derivation?.shards ? `groups.tabs.${kindOf(totals)}` : `shell.tabs.${tab}`) }}<span v-if="tab === 'alerts' && open > 0" class="count">{{ open }}</span>

@@ -6,10 +6,12 @@ import { useRouter } from 'vue-router'
 import { EllipsisVertical } from 'lucide-vue-next'
 import type { ClusterInfo } from '../../../../contract/clusters'
 import type { Result } from '../../../../core/base'
-import { lineOf, useCommands, useConsole, useFailure, useToasts } from '../../composables'
+import { lineOf, useCommands, useConsole, useEngines, useFailure, useToasts } from '../../composables'
 import { useSources } from '../../composables/charts/sources'
 import AddEndpointDialog from '../../composables/engines/AddEndpointDialog.vue'
 import { Button, Checkbox, ConfirmDialog, Dialog, DropdownMenu, Field, TextInput, type MenuEntry } from '../../ui'
+import CanaryDialog from './CanaryDialog.vue'
+import DependsDialog from './DependsDialog.vue'
 import PrometheusDialog from './PrometheusDialog.vue'
 
 const props = defineProps<{ cluster: ClusterInfo }>()
@@ -19,7 +21,9 @@ const router = useRouter()
 const client = useConsole()
 const toasts = useToasts()
 const tellFailure = useFailure()
-const asking = ref<'rename' | 'group' | 'address' | 'delete' | 'detach' | 'stop' | 'prometheus' | null>(null)
+const asking = ref<'rename' | 'group' | 'address' | 'delete' | 'detach' | 'stop' | 'prometheus' | 'canary' | 'depends' | null>(null)
+const engines = useEngines()
+const engine = computed(() => engines.value.find(({ id }) => id === props.cluster.kind))
 const sources = useSources()
 const newName = ref('')
 const deleteHistory = ref(false)
@@ -36,7 +40,10 @@ const entries = computed<MenuEntry[]>(() => [
         { id: props.cluster.paused ? 'start' : 'stop', text: props.cluster.paused ? t('shell.menu.start') : t('shell.menu.stop'), separatorBefore: true },
         { id: 'delete', text: t('shell.menu.delete'), danger: true },
       ]
-    : [{ id: 'credentials', text: t('shell.menu.credentials'), separatorBefore: true }, { id: 'address', text: t('attach.member.add') }, { id: 'detach', text: t('shell.menu.detach'), danger: true }]),
+    : [
+        ...(engine.value?.canaryTarget === undefined ? [] : [{ id: 'canary', text: t('canary.menu') }]), { id: 'depends', text: t('depends.menu') },
+        { id: 'credentials', text: t('shell.menu.credentials'), separatorBefore: true }, { id: 'address', text: t('attach.member.add') }, { id: 'detach', text: t('shell.menu.detach'), danger: true },
+      ]),
 ])
 useCommands(() => entries.value.map((entry) => ({ id: `cluster.${entry.id}`, text: entry.text, group: props.cluster.name, run: () => choose(entry.id) })))
 
@@ -103,6 +110,8 @@ const setOpen = (open: boolean): void => { if (!open) asking.value = null }
     </template>
   </Dialog>
   <PrometheusDialog v-if="asking === 'prometheus'" :key="cluster.id" :cluster="cluster" @close="asking = null" />
+  <CanaryDialog v-if="asking === 'canary' && engine" :key="cluster.id" :cluster="cluster" :engine="engine" @close="asking = null" />
+  <DependsDialog v-if="asking === 'depends'" :key="cluster.id" :cluster="cluster" @close="asking = null" />
   <AddEndpointDialog v-if="asking === 'address'" :cluster-id="cluster.id" @close="asking = null" />
   <ConfirmDialog
     v-if="dangerous" :open="true" :title="t(`shell.${dangerous}.title`, { name: cluster.name })" :description="t(`shell.${dangerous}.text`)" :confirm="t(`shell.${dangerous}.confirm`)"

@@ -225,6 +225,7 @@ function systemHandlers(world: World): Some {
   const status: SystemStatus = { version: '0.1.0', transport: 'loopback', dataDirectory: DIRECTORY, databaseBytes: 50_331_648, secretStore: 'memory-only', startedAtMs: Date.now(), notices: [] }
   return {
     'engines.known': () => ok([{ id: 'etcd', name: 'etcd', tls: { scheme: 'etcds' }, rules: [], defaultPort: 2379, fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'] }]),
+    'dependencies.get': () => ok({ on: null, suggested: null }),
     'hosts.list': () => ok([]),
     'hosts.used': (_input, sink) => world.watch(sink, () => world.members.slice(-1).flatMap(({ cluster }) => hostsOf(cluster.id, idsOf(cluster), Date.now()))),
     'hosts.watch': (_input, sink) => world.watch(sink, () => WAYS),

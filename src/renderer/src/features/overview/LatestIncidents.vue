@@ -2,6 +2,7 @@
 /** The newest incidents of some clusters, up to the moment shown. */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { clustersOf } from '../../../../contract/incidents'
 import { useClusters, useIncidents, useTime } from '../../composables'
 import IncidentMark from '../../composables/incidents/IncidentMark.vue'
 import { cardRoute, useIncidentWords } from '../../composables/incidents/useIncidentWords'
@@ -14,12 +15,12 @@ const clusters = useClusters()
 const incidents = useIncidents()
 const time = useTime()
 const words = useIncidentWords()
-const latest = computed(() => incidents.all.filter(({ clusterId, sinceMs }) => props.clusterIds.includes(clusterId) && sinceMs <= (time.viewMs ?? Infinity)).slice(0, LISTED_MAX))
+const latest = computed(() => incidents.all.filter((each) => clustersOf(each).some((id) => props.clusterIds.includes(id)) && each.sinceMs <= (time.viewMs ?? Infinity)).slice(0, LISTED_MAX))
 </script>
 
 <template>
   <Panel :heading="t('overview.latest')" flush>
-    <p v-if="latest.length === 0" class="line faint">{{ t('overview.noIncidents') }}</p>
+    <p v-if="latest.length === 0" class="line faint">{{ t(incidents.isRead ? 'overview.noIncidents' : 'page.loading') }}</p>
     <RouterLink v-for="each in latest" :key="each.id" class="line" :to="cardRoute(each)">
       <time class="faint tabular">{{ words.short(each.sinceMs) }}</time>
       <IncidentMark :standing="each.isSilenced ? 'silenced' : each.need" />

@@ -65,6 +65,10 @@ const extras = computed(() => [
       <div>
         <p class="role">{{ t(`drawing.roles.${roleKeyOf(node, glyph)}`) }} <Badge v-if="node.half || !node.voter" outline>{{ t(node.half ? `drawing.halves.${node.half}` : 'drawing.nonVoter') }}</Badge></p>
         <p class="mono faint"><template v-if="host !== null">{{ host }} · </template>{{ node.endpoint }} <CopyButton bare :text="node.endpoint" :label="t('member.copy', { what: t('topology.columns.endpoint') })" /></p>
+        <p v-if="observation?.clientAddress" class="faint">
+          {{ t('clientAddress.title') }} <span class="mono">{{ observation.clientAddress }}</span>
+          <CopyButton bare :text="observation.clientAddress" :label="t('member.copy', { what: t('clientAddress.title') })" />
+        </p>
         <p v-if="observation" class="faint">
           {{ t(`topology.paths.${observation.source.path}`) }} ·
           <StaleBadge v-if="node.stale" :at-ms="observation.atMs" :now-ms="viewMs" /><AgeText v-else :at-ms="observation.atMs" :now-ms="viewMs" />

@@ -8,6 +8,9 @@ export default {
   'too-large': { text: 'The content is too large, or too many requests are under way.', hint: 'Make it smaller, or try again in a moment.' },
 
   'name-taken': { text: 'A cluster has this name already.', hint: 'Choose another name.' },
+  'no-canary': { text: 'This kind of cluster has no canary.', hint: 'The summary rests on the signals of its engine.' },
+  'canary-failed': { text: 'The canary cannot write.', hint: 'Check its login, its grant, and that its table exists.' },
+  'circular-dependency': { text: 'A cluster cannot depend on itself, directly or through others.', hint: 'Choose another cluster.' },
   'name-needed': { text: 'Several clusters have members on this host.', hint: 'Name the one that is meant.' },
   'needs-consent': { text: 'The command was not allowed.', hint: 'Add it in a terminal.' },
   'not-delivered': { text: 'The message was not delivered.', hint: 'Check the receiver, then test it again.' },
@@ -23,7 +26,7 @@ export default {
   'too-old': { text: 'The version of the engine is too old.', hint: 'Upgrade the member.' },
   'bad-answer': { text: 'The answer of the member cannot be read.', hint: 'Check what runs at that port, and read its log.' },
   'still-a-member': { text: 'It is still a member.', hint: 'Remove it with the tools of its engine first.' },
-  'wrong-engine': { text: 'Another kind of server answers.', hint: 'Give the port for clients, not the port between members.' },
+  'wrong-engine': { text: 'Another kind of server answers, or one that is not supported.', hint: 'Give the client port of a supported engine.' },
   'bad-certificate': { text: 'The certificate or the key cannot be used.', hint: 'Give PEM files that belong together, are not encrypted, and have not expired.' },
   'different-clusters': { text: 'The endpoints belong to different clusters.', hint: 'Attach each cluster separately.' },
   'already-attached': { text: 'This cluster is attached already.', hint: 'Open it from the list on the left.' },

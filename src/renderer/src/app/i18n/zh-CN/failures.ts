@@ -10,6 +10,9 @@ export default {
   'too-large': { text: '内容过大，或同时进行的请求过多。', hint: '请缩小内容，或稍后重试。' },
 
   'name-taken': { text: '已有同名的集群。', hint: '请换一个名称。' },
+  'no-canary': { text: '这种集群没有金丝雀写入。', hint: '摘要依据的是引擎自身的信号。' },
+  'canary-failed': { text: '金丝雀无法写入。', hint: '请检查它的登录和授权，以及它的表是否存在。' },
+  'circular-dependency': { text: '集群不能直接或间接地依赖自己。', hint: '请选择另一个集群。' },
   'name-needed': { text: '这台主机上有多个集群的成员。', hint: '请指明要接管的集群。' },
   'needs-consent': { text: '该命令未获允许。', hint: '请在终端中添加。' },
   'not-delivered': { text: '消息未能送达。', hint: '请检查接收器，然后重新测试。' },
@@ -25,7 +28,7 @@ export default {
   'too-old': { text: '引擎版本过旧。', hint: '请升级该成员。' },
   'bad-answer': { text: '无法读取该成员的应答。', hint: '检查该端口上运行的服务，并查看其日志。' },
   'still-a-member': { text: '它仍是集群成员。', hint: '请先用其引擎自带的工具移除它。' },
-  'wrong-engine': { text: '应答的是另一种服务。', hint: '请填写客户端端口，而不是成员间通信的端口。' },
+  'wrong-engine': { text: '应答的是另一种服务，或是不受支持的服务。', hint: '请填写受支持引擎的客户端端口。' },
   'bad-certificate': { text: '所给的证书或密钥无法使用。', hint: '请提供相互匹配、未加密且仍在有效期内的 PEM 文件。' },
   'different-clusters': { text: '这些端点属于不同的集群。', hint: '请将每个集群分别接入。' },
   'already-attached': { text: '这个集群已经接入。', hint: '请在左侧列表中打开它。' },

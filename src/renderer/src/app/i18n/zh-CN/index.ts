@@ -18,9 +18,10 @@ import prometheus from './prometheus'
 import screens from './screens'
 import shards from './shards'
 import shell from './shell'
+import stack from './stack'
 import standbys from './standbys'
 import simulator from './simulator'
 import ui from './ui'
 import vitals from './vitals'
 
-export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, ...shards, attach, conflicts, failures, groups, many, standbys, sentences: CHINESE.sentences }
+export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, ...shards, ...stack, attach, conflicts, failures, groups, many, standbys, sentences: CHINESE.sentences }

@@ -1,0 +1,27 @@
+/** The canary: a test write that the console repeats, with a login of its own. Off by default. */
+import * as v from 'valibot'
+import type { CanaryResult } from '../core/observation'
+import { call } from './define'
+import { loginSchema } from './engines'
+import { clusterId } from './fields'
+
+export interface CanaryStatus {
+  readonly isOn: boolean
+  /** The key or table that it writes. */
+  readonly target: string
+  /** Null if it writes without a login. */
+  readonly user: string | null
+  /** The password is held in memory only, so a restart loses it. */
+  readonly isInMemory: boolean
+  /** Null until it has written to the present leader. */
+  readonly result: CanaryResult | null
+}
+
+export const CANARY_TIMEOUT_MS = 30_000
+
+export const canaryContract = {
+  'canary.status': call<CanaryStatus>()(v.object({ clusterId }), ['no-canary']),
+  /** Writes once at once, if there is a leader. A login or grant that fails changes nothing. */
+  'canary.start': call<CanaryStatus>()(v.object({ clusterId, auth: v.nullable(loginSchema) }), ['no-canary', 'canary-failed'], CANARY_TIMEOUT_MS),
+  'canary.stop': call<CanaryStatus>()(v.object({ clusterId }), ['no-canary']),
+} as const

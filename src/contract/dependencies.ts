@@ -1,0 +1,16 @@
+/** An attached cluster may depend on one other, such as the store that holds its leader lock. */
+import * as v from 'valibot'
+import { call } from './define'
+import { clusterId } from './fields'
+
+export interface Dependency {
+  /** The id of the cluster that it depends on; null if there is none. */
+  readonly on: string | null
+  /** Without a dependency: an attached cluster that was found to be its store; else null. */
+  readonly suggested: string | null
+}
+
+export const dependenciesContract = {
+  'dependencies.get': call<Dependency>()(v.object({ clusterId }), []),
+  'dependencies.set': call<null>()(v.object({ clusterId, on: v.nullable(clusterId) }), ['circular-dependency']),
+} as const

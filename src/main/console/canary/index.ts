@@ -1,0 +1,129 @@
+/** The canaries that the user has switched on, and the calls that switch them. */
+import * as v from 'valibot'
+import type { canaryContract, CanaryStatus } from '../../../contract/canary'
+import type { ClusterView } from '../../../contract/clusters'
+import type { Login } from '../../../contract/engines'
+import { clusterId as clusterIdSchema } from '../../../contract/fields'
+import type { SecretStore } from '../../../contract/ports'
+import { fail, ok, type Result } from '../../../core/base'
+import type { NodeObservation } from '../../../core/observation'
+import type { Handlers } from '../../../wire/handlers'
+import type { AttachedCluster } from '../engines'
+import { orAfter } from '../time/or-after'
+import { writableLeader } from './leader'
+import { CANARY_LIMITS, CanaryWriter } from './writer'
+
+/** `sealed` is null if the system keeps no secrets, and empty if there is no password. */
+export const canariesSchema = v.array(v.object({ clusterId: clusterIdSchema, user: v.nullable(v.string()), sealed: v.nullable(v.string()) }))
+type Stored = v.InferOutput<typeof canariesSchema>[number]
+
+export interface CanaryPorts {
+  readonly secrets: SecretStore
+  readonly nowMs: () => number
+  readonly stored: { get(): readonly Stored[]; set(all: Stored[]): Result<null> }
+  /** Null if the cluster is not attached. */
+  readonly attached: (clusterId: string) => AttachedCluster | null
+  readonly viewOf: (clusterId: string) => ClusterView
+}
+
+const NO_CANARY = fail('no-canary', 'This kind of cluster has no canary.', '`quorate cluster canary --help` lists the engines that have one.')
+
+export class Canaries {
+  readonly #ports: CanaryPorts
+  readonly #writers = new Map<string, CanaryWriter>()
+  #isClosed = false
+
+  constructor(ports: CanaryPorts) {
+    this.#ports = ports
+  }
+
+  readonly handlers = {
+    'canary.status': ({ clusterId }) => this.#status(clusterId),
+    'canary.start': async ({ clusterId, auth }) => {
+      const before = this.#status(clusterId)
+      if (!before.ok) return before
+      const writer = this.#writerFor(clusterId, () => Promise.resolve(auth))
+      await orAfter(this.#step(writer, this.#ports.viewOf(clusterId)), CANARY_LIMITS.connectMs + CANARY_LIMITS.blockedAfterMs, undefined)
+      const { result } = writer
+      const sealed = auth?.password ? await this.#ports.secrets.seal(auth.password) : ''
+      const saved = result?.outcome === 'failed'
+        ? fail('canary-failed', `The canary cannot write: ${result.error}`, `Check its login, and that it may write ${before.value.target}.`)
+        : this.#ports.attached(clusterId) === null ? NO_CANARY : this.#save(clusterId, { clusterId, user: auth?.user ?? null, sealed })
+      if (saved.ok) this.#writers.set(clusterId, writer)
+      else writer.close()
+      return saved.ok ? this.#status(clusterId) : saved
+    },
+    'canary.stop': ({ clusterId }) => {
+      const saved = this.#save(clusterId, null)
+      return saved.ok ? this.#status(clusterId) : saved
+    },
+  } satisfies Handlers<typeof canaryContract>
+
+  /** Call it with each new view of a cluster. */
+  observe(view: Pick<ClusterView, 'moment' | 'derivation'>): void {
+    const { clusterId } = view.moment
+    const stored = this.#storedOf(clusterId)
+    if (stored === undefined || this.#isClosed) return
+    const writer = this.#writers.get(clusterId) ?? this.#writerFor(clusterId, () => this.#unseal(stored))
+    this.#writers.set(clusterId, writer)
+    void this.#step(writer, view)
+  }
+
+  stamp(observation: NodeObservation): NodeObservation {
+    return this.#writers.get(observation.clusterId)?.stamp(observation) ?? observation
+  }
+
+  forget(clusterId: string): void {
+    if (this.#storedOf(clusterId) !== undefined) this.#save(clusterId, null)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    for (const writer of this.#writers.values()) writer.close()
+  }
+
+  #storedOf(clusterId: string): Stored | undefined {
+    return this.#ports.stored.get().find((each) => each.clusterId === clusterId)
+  }
+
+  #step(writer: CanaryWriter, view: Pick<ClusterView, 'moment' | 'derivation'>): Promise<void> {
+    return writer.step(writableLeader(view, this.#ports.attached(view.moment.clusterId)?.observed.canaryGroupId))
+  }
+
+  #writerFor(clusterId: string, login: () => Promise<Login | null>): CanaryWriter {
+    return new CanaryWriter(async ({ source: { endpoint }, clientAddress }) => {
+      const [auth, attached] = [await login(), this.#ports.attached(clusterId)]
+      const openCanary = (await attached?.engine.driver())?.openCanary
+      const access = openCanary && attached?.observed.accessTo(endpoint, auth)
+      if (!openCanary || !access) throw new Error(`${endpoint} may not get the password: give its address beside the others.`)
+      try {
+        const connection = await openCanary({ endpoint, clientAddress }, access)
+        return { write: () => connection.write(), close: () => { connection.close(); access.tunnel?.close() } }
+      } catch (error) {
+        access.tunnel?.close()
+        throw error
+      }
+    }, this.#ports.nowMs)
+  }
+
+  async #unseal({ user, sealed }: Stored): Promise<Login | null> {
+    const password = sealed && (await this.#ports.secrets.unseal(sealed).catch(() => null))
+    if (password === null) throw new Error('Its password was not kept on this machine.')
+    return user === null ? null : { user, password }
+  }
+
+  #status(clusterId: string): Result<CanaryStatus, 'no-canary'> {
+    const [target, stored] = [this.#ports.attached(clusterId)?.engine.canaryTarget, this.#storedOf(clusterId)]
+    if (target === undefined) return NO_CANARY
+    return ok({ isOn: stored !== undefined, target, user: stored?.user ?? null, isInMemory: stored?.sealed === null, result: this.#writers.get(clusterId)?.result ?? null })
+  }
+
+  #save(clusterId: string, next: Stored | null): Result<null, 'internal'> {
+    const { stored } = this.#ports
+    const written = stored.set([...stored.get().filter((each) => each.clusterId !== clusterId), ...(next === null ? [] : [next])])
+    if (!written.ok) return fail('internal', written.error.message, written.error.hint)
+    this.#writers.get(clusterId)?.close()
+    this.#writers.delete(clusterId)
+    return ok(null)
+  }
+}

@@ -1,0 +1,85 @@
+/** Which cluster depends on which, and the search for a cluster's store among those that are attached. */
+import * as v from 'valibot'
+import type { ClusterInfo } from '../../../contract/clusters'
+import type { dependenciesContract } from '../../../contract/dependencies'
+import { clusterId as clusterIdSchema } from '../../../contract/fields'
+import { fail, ok, type Result } from '../../../core/base'
+import type { NodeObservation } from '../../../core/observation'
+import type { ClusterDerivation } from '../../../core/observe'
+import type { Handlers } from '../../../wire/handlers'
+import type { AttachedCluster } from '../engines'
+
+export const dependenciesSchema = v.array(v.object({ clusterId: clusterIdSchema, on: clusterIdSchema }))
+type Stored = v.InferOutput<typeof dependenciesSchema>[number]
+
+export interface DependencyPorts {
+  readonly stored: { get(): readonly Stored[]; set(all: Stored[]): Result<null> }
+  readonly clusters: { list(): readonly ClusterInfo[]; get(clusterId: string): ClusterInfo | null }
+  /** Null if the cluster is not attached. */
+  readonly attached: (clusterId: string) => AttachedCluster | null
+  /** Null if nothing was derived yet. */
+  readonly derivationOf: (clusterId: string) => ClusterDerivation | null
+}
+
+export class Dependencies {
+  readonly #ports: DependencyPorts
+
+  constructor(ports: DependencyPorts) {
+    this.#ports = ports
+  }
+
+  readonly handlers = {
+    'dependencies.get': async ({ clusterId }) => {
+      const on = this.#of(clusterId)
+      return ok({ on, suggested: on === null ? await this.#findStore(clusterId) : null })
+    },
+    'dependencies.set': ({ clusterId, on }) => {
+      const { attached, clusters } = this.#ports
+      if (attached(clusterId) === null) return fail('not-found', 'There is no such attached cluster.', 'Only an attached cluster can depend on another.')
+      if (on !== null && clusters.get(on) === null) return fail('not-found', 'There is no such cluster to depend on.', 'It may have been detached.')
+      const chain = new Set(on === null ? [] : [on])
+      for (const id of chain) chain.add(this.#of(id) ?? id)
+      if (chain.has(clusterId)) return fail('circular-dependency', 'A cluster cannot depend on itself, directly or through others.', 'Choose another cluster.')
+      return this.#save((each) => each.clusterId !== clusterId, on === null ? [] : [{ clusterId, on }])
+    },
+  } satisfies Handlers<typeof dependenciesContract>
+
+  stamp(observation: NodeObservation): NodeObservation {
+    const on = this.#of(observation.clusterId)
+    const other = on === null ? null : this.#ports.clusters.get(on)
+    if (other === null) return observation
+    const derivation = this.#ports.derivationOf(other.id)
+    const canLose = derivation === null || derivation.state === 'behind' ? null : derivation.margin.canLose
+    return { ...observation, dependency: { clusterId: other.id, name: other.name, writes: derivation?.writes ?? 'unknown', canLose } }
+  }
+
+  forget(clusterId: string): void {
+    const stays = (each: Stored): boolean => each.clusterId !== clusterId && each.on !== clusterId
+    if (!this.#ports.stored.get().every(stays)) this.#save(stays, [])
+  }
+
+  #of(clusterId: string): string | null {
+    return this.#ports.stored.get().find((each) => each.clusterId === clusterId)?.on ?? null
+  }
+
+  /** Reads, in each attached store, the key that the cluster would have there. */
+  async #findStore(clusterId: string): Promise<string | null> {
+    const own = this.#ports.attached(clusterId)
+    const wanted = (await own?.engine.driver())?.storeKeys?.(own?.observed.membership.engineClusterId ?? '')
+    if (!wanted) return null
+    const found = await Promise.all(this.#ports.clusters.list().map(async ({ id }) => {
+      const other = this.#ports.attached(id)
+      const endpoint = other?.observed.moment().observations.find(({ reachability }) => reachability === 'ok')?.source.endpoint
+      const readKey = (await other?.engine.driver())?.readKey
+      const access = readKey && endpoint !== undefined && other?.observed.accessTo(endpoint)
+      if (!readKey || !access) return null
+      return (await readKey(endpoint, access, wanted.key).finally(() => access.tunnel?.close())) === wanted.value ? id : null
+    }))
+    return found.find((id) => id !== null) ?? null
+  }
+
+  #save(stays: (each: Stored) => boolean, added: readonly Stored[]): Result<null, 'internal'> {
+    const written = this.#ports.stored.set([...this.#ports.stored.get().filter(stays), ...added])
+    return written.ok ? ok(null) : fail('internal', written.error.message, written.error.hint)
+  }
+}
