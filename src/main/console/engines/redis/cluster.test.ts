@@ -114,6 +114,18 @@ test.each([
   expect((await look()).derivation).toMatchObject({ writes: 'partial', need: 'needs-you' })
 })
 
+test('writes are partial if a whole shard died before the first look, and full coverage is not required', async () => {
+  const dead = NODES.replace('27121 master', '27121 master,fail').replace('27126 slave', '27126 slave,fail')
+  const plays = new Map(PORTS.slice(1, 5).map((port) => [at(port), node(port, dead, changed(STATE, { cluster_slots_fail: '5461' }))]))
+  expect((await attached(at(27_022), plays)()).derivation.writes).toBe('partial')
+})
+
+test('writes are partial if a primary has dropped all its slots, and the others still send clients there', async () => {
+  const { plays, look } = await clusterOf()
+  plays.set(at(27_021), node(27_021, NODES.replace(' 0-5460', ''), changed(STATE, { cluster_state: 'fail', cluster_slots_assigned: '10923' })))
+  expect((await look()).derivation.writes).toBe('partial')
+})
+
 test.each([
   ['cluster-replica-no-failover yes', NODES.replace('27126 slave', '27126 slave,nofailover')],
   ['(fail)', NODES.replace('27126 slave', '27126 slave,fail')],

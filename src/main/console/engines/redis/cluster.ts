@@ -108,11 +108,11 @@ function votesLimit(nodes: readonly Node[]): Reading[] {
   return isLower ? [{ rule: 'redis.primaries-at-once', about: null, value, detail: String(owners.length) }] : []
 }
 
-function readingsOf(state: Fields, nodes: readonly Node[], myself: Node): Reading[] {
+function readingsOf(state: Fields, nodes: readonly Node[], myself: Node, isInShard: boolean): Reading[] {
   const count = (name: string, otherwise = 0): number => knownOr(amountOf(state.get(`cluster_slots_${name}`)), otherwise)
   const owners = ownersIn(nodes)
-  // A node that has just joined learns the slots by and by. Only its owner refuses the keys of a slot.
-  const uncovered = owners.length === 0 || owners.includes(myself) ? SLOTS - count('assigned', SLOTS) : 0
+  // Only primaries refuse keys, and a node that has just joined learns the slots by and by.
+  const uncovered = owners.length === 0 || (isInShard && myself.primaryId === null) ? SLOTS - count('assigned', SLOTS) : 0
   const voting = owners.filter((node) => !isFailing(node)).length
   // A node that is cut off says `fail` too. That stops writes only if it has slots.
   const isDown = required(state, 'cluster_state', /^(ok|fail)$/) === 'fail' && (myself.slots.length > 0 || uncovered + count('fail') > 0)
@@ -162,7 +162,7 @@ export function answerOfNode(asked: Asked, state: Fields, nodesText: string, pre
   const shard = members.filter(({ id }) => shards.get(id) === groupId).slice(0, MEMBERS_MAX)
   const primaryId = myself.primaryId ?? myself.id
   const replicas = nodes.filter((node) => node.primaryId === primaryId).slice(0, MEMBERS_MAX)
-  const ofCluster = readingsOf(state, nodes, myself)
+  const ofCluster = readingsOf(state, nodes, myself, groupId !== undefined)
   const { group, readings, peerStatus } = replicationOf(asked, {
     members: [...members, ...known], memberId: myself.id, sourceId: myself.primaryId !== null && ID.test(myself.primaryId) ? myself.primaryId : NOT_REPORTED,
     replicaCount: shard.length - 1, ineligible: replicas.flatMap((node) => ineligibilityOf(node, nodes)),

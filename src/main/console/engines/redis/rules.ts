@@ -147,7 +147,7 @@ export const RULES: readonly EngineRule[] = [{
     },
   },
 }, {
-  code: 'redis.slots-failed', severity: 'warning', limit: { value: 0, unit: 'count' }, pendingForMs: 5 * MINUTE_MS, isEffect: true, source: MIXIN,
+  code: 'redis.slots-failed', severity: 'warning', limit: { value: 0, unit: 'count' }, pendingForMs: 5 * MINUTE_MS, isEffect: true, stopsSomeWrites: true, source: MIXIN,
   words: {
     en: {
       title: 'Slots have failed', says: 'The primary of {value} slots has failed, by the word of {reporters}.',
