@@ -3,10 +3,13 @@ import { once } from 'node:events'
 import { createServer, type AddressInfo } from 'node:net'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { Target } from '../../../src/contract/engines'
+import { openCanary } from '../../../src/main/console/engines/redis'
+import { CANARY } from '../../../src/main/console/engines/redis/description'
 import { RedisCluster } from '../../integration/engines/support/redis-cluster'
 import { codesIn, groupAt, idAt, labelOf, saidAt } from '../../integration/engines/support/redis-seen'
 import { RedisSentinel } from '../../integration/engines/support/redis-sentinel'
 import { ADMIN_PASSWORD, freeNames, LENIENT_MS, MONITOR, monitorOf, portOf, redisInstalled, RedisServers, targetAt } from '../../integration/engines/support/redis-servers'
+import { Relays } from '../../integration/engines/support/relays'
 import { watch } from '../../integration/engines/support/watched'
 import { runHere } from '../../integration/support/command-here'
 import { value } from '../../integration/support/console'
@@ -83,6 +86,48 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
     await watched.untilSaid(/^Writes have stopped.*nothing promotes a standby/)
   })
 
+  test('FAILOVER is a planned switchover, and the new primary reports the fork point', async () => {
+    const { redis, primary, replica } = await replicated()
+    const watched = await watch(targetAt(primary))
+    await redis.cli(primary, 'set', 'a', 'b')
+    expect(saidAt(await watched.untilWell(), primary)?.isSwitchingOver).toBeUndefined()
+    const [lineage, offset] = [await redis.field(primary, 'master_replid'), await redis.field(primary, 'master_repl_offset')]
+    await redis.cli(primary, 'failover', 'to', '127.0.0.1', portOf(replica))
+    const seen = await watched.untilSeen('the switchover', (each) => groupAt(each, replica)?.role === 'primary' && groupAt(each, primary)?.role === 'replica')
+    expect(saidAt(seen, primary)?.isSwitchingOver).toBe(true)
+    expect(groupAt(seen, replica)?.forkedAt?.lineage).toBe(lineage)
+    expect(groupAt(seen, replica)?.forkedAt?.value).toBeGreaterThanOrEqual(BigInt(offset))
+  })
+
+  test('the canary is confirmed, refused, blocked, and not allowed', async () => {
+    const { redis, primary, replica } = await replicated()
+    const auth = { user: 'quorate-canary', password: MONITOR.password }
+    for (const name of [primary, replica]) await redis.cli(name, 'acl', 'setuser', ...monitorOf('Canary').split(' ').slice(1))
+    const canaryAt = async (endpoint: string, password = auth.password) => {
+      const canary = await openCanary({ endpoint, clientAddress: endpoint }, { tls: null, auth: { ...auth, password }, tunnel: null })
+      onTestFinished(() => canary.close())
+      return canary
+    }
+    const canary = await canaryAt(primary)
+    expect(await canary.write()).toBeNull()
+    expect(await redis.cli(primary, 'keys', '*')).toBe(CANARY.key)
+
+    await redis.cli(primary, 'config', 'set', 'maxmemory', '512kb')
+    expect(await canary.write()).toMatch(/^OOM/)
+    await redis.cli(primary, 'config', 'set', 'maxmemory', '0')
+
+    await redis.cli(primary, 'client', 'pause', String(LENIENT_MS), 'write')
+    const blocked = canary.write()
+    await redis.untilAll([primary], /blocked_clients:1/, 'info', 'clients')
+    await redis.cli(primary, 'client', 'unpause')
+    expect(await blocked).toBeNull()
+
+    await expect((await canaryAt(replica)).write()).rejects.toThrow('READONLY')
+    await expect(canaryAt(primary, 'wrong')).rejects.toThrow('does not accept')
+    await redis.cli(primary, 'acl', 'setuser', auth.user, 'resetkeys')
+    await expect(canary.write()).rejects.toThrow('lacks the right +set ~quorate:canary')
+  })
+
   test('wrong passwords and missing rights', async () => {
     const { redis, primary } = await replicated()
     expect(await refusalOf(targetAt(primary, { auth: null }))).toContain('asks for a user and a password')
@@ -127,7 +172,7 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     await redis.cli(first, 'sentinel', 'reset', 'shop')
     const reset = await watched.untilSeen('NOQUORUM', (seen) => codesIn(seen).includes('redis.sentinel-no-quorum'))
     expect(groupAt(reset, first)?.members).toHaveLength(3)
-    await watched.untilSaid(/^Writes go on\..*No failover is possible: 1 of 3 watchers agrees, and it takes 2/)
+    await watched.untilSaid(/^Writes go on\..*No failover is possible: 0 of 3 watchers agree, and it takes 2/)
     for (const name of [second, third]) redis.resume(name)
     await watched.untilWell()
 
@@ -135,6 +180,24 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     await watched.untilFiring('redis.names-a-replica')
     expect(await redis.primary()).toBe(primary)
     await watched.untilSaid(new RegExp(`Sentinels send clients to ${primary}, which is a replica`))
+  })
+
+  test('a primary that only the console cannot reach is no outage, and SENTINEL FAILOVER is planned', async () => {
+    const [redis, relays] = [closing(await RedisSentinel.start()), new Relays()]
+    onTestFinished(() => relays.close())
+    const [primary = '', sentinel = ''] = [redis.data[0], redis.sentinels[0]]
+    const watched = await watch(targetAt(`127.0.0.1:${await relays.through('console', Number(portOf(primary)))}`))
+    await watched.untilSaid(/3 of 3 watchers agree/)
+    relays.cut('console')
+    expect((await watched.untilFiring('not-observed')).derivation.writes).toBe('unknown')
+    expect([await redis.takesWrite(primary), await watched.firedSince(0)]).toEqual([true, ['not-observed']])
+    relays.heal()
+    await watched.untilWell()
+    await redis.cli(sentinel, 'sentinel', 'failover', 'shop')
+    await watched.untilSeen('the mark', (seen) => saidAt(seen, sentinel)?.isSwitchingOver === true)
+    await watched.untilSeen('the old primary to follow', (seen) => groupAt(seen, primary)?.role === 'replica')
+    await watched.untilWell()
+    expect(await watched.firedSince(0)).toEqual(['not-observed'])
   })
 
   test('a sentinel that was held up is in tilt mode, and an old primary that starts again is a second one', async () => {
@@ -212,6 +275,17 @@ describe.skipIf(!redisInstalled())('Redis Cluster', () => {
     await watched.untilWell()
   })
 
+  test('CLUSTER FAILOVER is a planned switchover', async () => {
+    const redis = closing(await RedisCluster.start())
+    const [successor = ''] = redis.replicas
+    expect(await redis.cli(successor, 'cluster', 'keyslot', CANARY.key)).toBe(String(CANARY.slot))
+    const watched = await watch(redis.target())
+    expect(saidAt(await watched.untilWell(), successor)?.isSwitchingOver).toBeUndefined()
+    await redis.cli(successor, 'cluster', 'failover')
+    const seen = await watched.untilSeen('the new primary', (each) => groupAt(each, successor)?.role === 'primary')
+    expect(saidAt(seen, successor)?.isSwitchingOver).toBe(true)
+  })
+
   test('slots move, lose their primary, and leave a shard empty', async () => {
     const redis = closing(await RedisCluster.start())
     const [first = '', , third = ''] = redis.primaries
@@ -225,14 +299,14 @@ describe.skipIf(!redisInstalled())('Redis Cluster', () => {
     expect(redis.primaries.map((name) => groupAt(moved, name)?.groupId)).toEqual(['shard-1', 'shard-2', 'shard-3'])
 
     await redis.cli(first, 'cluster', 'delslotsrange', '10', '5460')
-    await watched.untilSaid(/^Writes have stopped/)
+    await watched.untilSeen('the refusal', ({ derivation }) => derivation.writes === 'partial')
     expect(await redis.cli(first, 'set', 'a', 'b')).toMatch(/^CLUSTERDOWN/)
     await redis.cli(first, 'cluster', 'addslotsrange', '10', '5460')
     await redis.cli(third, 'cluster', 'bumpepoch')
     await redis.cli(third, 'cluster', 'delslotsrange', '10', '5460')
     await redis.cli(third, 'cluster', 'addslotsrange', '10', '5460')
     await redis.beQuick()
-    await watched.untilSaid(/^Writes go on\. Each of 2 shards can lose 1\.$/)
+    await watched.untilSaid(/^Writes go on\. 2 of 2 shards cannot lose a member.*majority of the 2 primaries/)
     expect(groupAt(await watched.untilWell(), first)).toMatchObject({ groupId: 'shard-3', role: 'replica' })
   })
 })
