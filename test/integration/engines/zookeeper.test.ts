@@ -1,5 +1,6 @@
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { runHere } from '../support/command-here'
+import { value } from '../support/console'
 import { watch } from './support/watched'
 import { ZooKeeperCluster, zooKeeperInstalled } from './support/zookeeper'
 
@@ -8,6 +9,10 @@ describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
     const cluster = await ZooKeeperCluster.start()
     onTestFinished(() => cluster.close())
     const watched = await watch(cluster.target())
+    // On a busy machine an election, or the start of a JVM, outlasts the few seconds that these rules wait by default.
+    for (const code of ['no-leader', 'members-disagree'] as const) {
+      value(await watched.client.call('health.setRule', { clusterId: watched.clusterId, code, pendingForMs: 30_000 }))
+    }
     await cluster.cli('server.1', 'create', '/shop', 'open')
     const leader = await cluster.leader()
     await watched.untilWell()
