@@ -38,6 +38,7 @@ const TESTS = [
   command('nats-server', 'nats-server'),
   command('mariadbd', 'mariadb-server'),
   command('/usr/lib/galera', 'galera-4'),
+  command('strace', 'strace'),
   command('rsync', 'rsync'),
   command('promtool', 'promtool', 'prometheus'),
   command('prometheus', 'prometheus'),

@@ -23,7 +23,7 @@ export default {
   'layout.archivers': '{names} 正在归档日志。',
   'layout.subscribers': '{names} 是逻辑订阅者。',
   'layout.dependency': '它依赖 {name}。',
-  'state.unknown.alone': '未知。{names} 不知道领导者，也未给出其他成员；请提供另一个成员的地址。',
+  'state.unknown.alone': '未知。{names} 未给出其他成员；请提供另一个成员的地址。',
   'state.unknown.unidentified': '未知。{names} 无人应答；请提供另一个成员的地址。',
   'ineligible.priority': '其优先级将它排除在外',
   'ineligible.tag': '有标签将它排除在外',

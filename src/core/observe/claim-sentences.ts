@@ -104,7 +104,7 @@ export const CLAIMS_IN_ENGLISH = {
   'layout.archivers': '{names} archives the log. | {names} archive the log.',
   'layout.subscribers': '{names} is a logical subscriber. | {names} are logical subscribers.',
   'layout.dependency': 'It depends on {name}.',
-  'state.unknown.alone': 'Unknown. {names} knows no leader and names no other member; give the address of another member.',
+  'state.unknown.alone': 'Unknown. {names} names no other member; give the address of another member.',
   'state.unknown.unidentified': 'Unknown. Nobody answers at {names}; give the address of another member.',
   'ineligible.priority': 'its priority excludes it',
   'ineligible.tag': 'a tag excludes it',

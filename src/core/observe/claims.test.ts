@@ -88,6 +88,10 @@ describe('the margin', () => {
     })
   })
 
+  test('is unknown if the only standbys cannot be asked', () => {
+    expect([seen([member('n1', 'n1', { peers: [peer('x', 0)] })]).canLose, seen([member('n1', 'n1')]).canLose]).toEqual([null, 0])
+  })
+
   test('is at risk if a fault bars the members', () => {
     expect(seen(barred('lag', 'n2', 'n3'))).toMatchObject({
       state: 'at-risk', need: 'needs-you', codes: ['cannot-take-over', 'cannot-take-over'], canLose: 0,

@@ -91,7 +91,7 @@ function highLatency({ survey, links }: IssueInput): HealthIssue[] {
 function lowAvailability({ survey, state, margin }: IssueInput): HealthIssue[] {
   // At the edge of the quorum and beyond it, other issues say more.
   if (state !== 'at-risk' || (margin.canLose ?? 0) === 0 || survey.rule === 'primary') return []
-  const value = (margin.answering + survey.voters.filter(({ id }) => survey.unobserved.has(id)).length) / margin.voters
+  const value = (margin.answering + (survey.view?.unasked ?? 0) + survey.voters.filter(({ id }) => survey.unobserved.has(id)).length) / margin.voters
   const limit = survey.thresholds.lowAvailabilityShare
   if (value >= limit) return []
   return [{

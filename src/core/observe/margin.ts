@@ -1,4 +1,4 @@
-import { isDown, isUnknown, type ClusterMoment } from '../observation'
+import { isDown, isUnknown, type ClusterMoment, type PeerObservation } from '../observation'
 import { accusationsOf, faultyAtLeast } from './accusations'
 import { ineligibleIn, isFault } from './promotion'
 import { followEachOther, isFedFromAfar, leads, mainGroup, primaryIn, spareAmong, type Survey, type Voice } from './survey'
@@ -43,6 +43,10 @@ function isWhole(survey: Survey): boolean {
   if (agreeingIn(survey).size < voters.length || (typeof rule === 'object' && partition?.isCertain === true)) return false
   return lineup === null || (lineup.outside.length === 0 && counted.every(({ answering }) => answering) && (deciders === null || isWhole(deciders)))
 }
+
+/** Standbys that the primary feeds and that nobody can ask, because their addresses are not known. */
+export const unaskedStandbys = (survey: Survey): readonly PeerObservation[] =>
+  (survey.rule === 'primary' ? primaryIn(survey)?.group?.peers.filter(({ id, isSubscriber, isArchiver }) => !survey.byId.has(id) && !isSubscriber && !isArchiver) : undefined) ?? []
 
 /** How many of `ids` lead, or could take over. A second primary can only if it holds the first one's writes. */
 export function candidatesAmong(survey: Survey, ids: ReadonlySet<string>): number {
@@ -122,7 +126,7 @@ export function marginOf(survey: Survey, state: MemberState): QuorumMargin {
   const spare = spareWithout(survey, []) - faulty
   const unasked = survey.view?.unasked ?? 0
   // Members that only the console misses may be what the cluster can spare.
-  const isUnseen = quorum && spare <= 0 && voters.some(({ id }) => survey.unobserved.has(id))
+  const isUnseen = quorum && spare <= 0 && (voters.some(({ id }) => survey.unobserved.has(id)) || (voters.length === 1 && unaskedStandbys(survey).length > 0))
   const canLose = state === 'unknown' || state === 'stopped' || isUnseen ? null : quorum ? Math.max(spare, 0) : Math.min(-1, spare)
   return {
     voters: voters.length + unasked,

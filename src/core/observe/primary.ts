@@ -1,6 +1,6 @@
 /** Groups with one primary and its standbys. Nobody votes there, so their words and issues are not those of an election. */
 import { isUnknown, type GroupObservation } from '../observation'
-import { candidatesAmong } from './margin'
+import { candidatesAmong, unaskedStandbys } from './margin'
 import { about, fenceParameters, sentence } from './sentence'
 import { compareFences, followEachOther, isFedFromAfar, leads, primaryIn, type Survey, type Voice } from './survey'
 import type { HealthIssue, Sentence } from './types'
@@ -22,9 +22,8 @@ const standbyCount = (survey: Survey): number => survey.voters.length - Math.max
 export const failoverIn = (survey: Survey): NonNullable<GroupObservation['failover']> =>
   (primaryIn(survey) ?? survey.voices.find(({ group }) => group !== null))?.group?.failover ?? 'automatic'
 
-/** Standbys that the primary feeds and that nobody can ask, because their addresses are not known. */
 function unasked(survey: Survey): Sentence[] {
-  const strangers = primaryIn(survey)?.group?.peers.filter(({ id, isSubscriber, isArchiver }) => !survey.byId.has(id) && !isSubscriber && !isArchiver) ?? []
+  const strangers = unaskedStandbys(survey)
   return strangers.length === 0 ? [] : [about('margin.standbys.unasked', strangers.map(({ id, name = id }) => ({ name })))]
 }
 

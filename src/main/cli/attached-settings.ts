@@ -7,7 +7,7 @@ import type { ClusterInfo } from '../../contract/clusters'
 import { endpointSchema } from '../../contract/engines'
 import type { ConsoleClient } from '../../wire/client'
 import { engineOf, ENGINES } from '../console/engines'
-import { onAttached } from './attached'
+import { onAttached, suggestionText } from './attached'
 import { EXIT } from './exit-codes'
 import { dataOption, type Finish } from './fault-command'
 import { failed, inForm, printable, printed, type Outcome } from './outcome'
@@ -49,10 +49,6 @@ async function canary(name: string, wanted: string | undefined, given: Given, en
     return status.ok ? printed(printable(canaryText(cluster.name, status.value)), EXIT.ok, { cluster: identity(cluster), canary: status.value }) : failed(status.error)
   })
 }
-
-/** The command that would record a dependency which Quorate has found. */
-export const suggestionText = (cluster: ClusterInfo, store: ClusterInfo): string =>
-  `${cluster.name} keeps its lock in ${store.name}. To count that in its margin: quorate cluster depends ${JSON.stringify(cluster.name)} --on ${JSON.stringify(store.name)}`
 
 async function depends(client: ConsoleClient, cluster: ClusterInfo, { on, none }: Given): Promise<Outcome> {
   const listed = await client.call('clusters.list', {})

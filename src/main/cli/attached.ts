@@ -34,6 +34,23 @@ async function dbLoginWarning(client: ConsoleClient, target: Target): Promise<st
   return step === undefined ? '' : `\n${step.text} ${step.hint ?? ''}`
 }
 
+/** The command that would record a dependency which Quorate has found. */
+export const suggestionText = (cluster: ClusterInfo, store: ClusterInfo): string =>
+  `${cluster.name} keeps its lock in ${store.name}. To count that in its margin: quorate cluster depends ${JSON.stringify(cluster.name)} --on ${JSON.stringify(store.name)}`
+
+/** The dependencies that the new cluster reveals, in either direction. */
+async function suggestions(client: ConsoleClient, newId: string): Promise<string> {
+  const listed = await client.call('clusters.list', {})
+  const all = listed.ok ? listed.value.filter(({ isManaged }) => !isManaged) : []
+  const lines = []
+  for (const cluster of all) {
+    const found = await client.call('dependencies.get', { clusterId: cluster.id })
+    const store = all.find(({ id }) => found.ok && id === found.value.suggested)
+    if (store !== undefined && [cluster.id, store.id].includes(newId)) lines.push(`\n${suggestionText(cluster, store)}`)
+  }
+  return lines.join('')
+}
+
 export function attachAddress(dataDirectory: string, { target: given, ifAsked }: AddressTarget, name: string | undefined, ssh: GivenSshOptions): Promise<Outcome> {
   const target = withFullPaths(given)
   const attach = (): Promise<Outcome> => withConsole(dataDirectory, async (client) => {
@@ -42,7 +59,7 @@ export function attachAddress(dataDirectory: string, { target: given, ifAsked }:
     if (!attached.ok) return failed(attached.error)
     const held = await client.call('engines.target', { clusterId: attached.value.id })
     const warning = held.ok && held.value.secretsHeld === 'memory' ? '\nThis console has no secret store. After a restart it asks for the password again.' : ''
-    return told(`${attached.value.name} is attached: ${attached.value.engine}.${warning}${await dbLoginWarning(client, target)}`, attached.value)
+    return told(`${attached.value.name} is attached: ${attached.value.engine}.${warning}${await dbLoginWarning(client, target)}${await suggestions(client, attached.value.id)}`, attached.value)
   }, { onlyLooks: true })
   // What these two options allow is written down by a first connection from here, and then holds for the console too.
   return target.via !== undefined && (ssh.acceptNew === true || ssh.allowCommands === true) ? throughHost(target.via, sshOptions(ssh), dataDirectory, attach) : attach()

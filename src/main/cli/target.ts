@@ -1,11 +1,11 @@
 /** What `observe` and `cluster attach` are pointed at, and the options that go with an address. */
-import { readFile } from 'node:fs/promises'
 import type { Command } from 'commander'
 import * as v from 'valibot'
 import { targetOfDraft, type Draft } from '../../contract/attaching'
 import { addressOf, endpointSchema, targetSchema, type Target } from '../../contract/engines'
 import { fail, ok, type Result } from '../../core/base'
 import { draftOfAddress, ENGINES, exampleOf, notationsOf, splitAddress, type Address, type Engine } from '../console/engines'
+import { readPassword } from './password-file'
 import { sshOptions, type GivenSshOptions } from './ssh-options'
 import { columns } from './table'
 
@@ -114,9 +114,12 @@ export const withTargetOptions = (command: Command): Command => command
 /** The password comes from a file, else from QUORATE_PASSWORD; never from an argument, which other users of the machine can see. */
 export async function readTarget(text: string, options: GivenTargetOptions, environment: NodeJS.ProcessEnv): Promise<Result<ObserveTarget, 'usage'>> {
   const { ca, cert, key, serverName, user, dbUser, via, passwordFile, secondPasswordFile, dbPasswordFile } = options
-  const lineOf = async (file?: string) => (file === undefined ? undefined : (await readFile(file, 'utf8')).replace(/\r?\n$/, ''))
-  const read = await Promise.all([passwordFile, secondPasswordFile, dbPasswordFile].map(lineOf)).catch((error: unknown) => error as Error)
-  if (read instanceof Error) return usage(`The password file cannot be read: ${read.message}.`, 'Give a file that holds the password on one line.')
+  const read: (string | undefined)[] = []
+  for (const file of [passwordFile, secondPasswordFile, dbPasswordFile]) {
+    const password = await readPassword(file)
+    if (!password.ok) return password
+    read.push(password.value)
+  }
   const given = { ca, cert, key, serverName, user, password: read[0], secondPassword: read[1], dbUser, dbPassword: read[2], via, sshConfig: sshOptions(options).sshConfig }
   return parseTarget(text, Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)), environment['QUORATE_PASSWORD'])
 }

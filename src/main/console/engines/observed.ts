@@ -44,6 +44,8 @@ export class ObservedCluster {
   readonly #agreed = new Map<string, Heard>()
   /** When each hint was last followed. */
   readonly #hintTriedAtMs = new Map<string, number>()
+  /** A member that has fallen silent still has its last `moreToTell`. */
+  readonly #awaited = new WeakSet<Promise<void>>()
   readonly #trails: Trails
   #membership: Membership
   /** What follows from the membership. Each answer needs it, and it rarely changes. */
@@ -114,7 +116,8 @@ export class ObservedCluster {
     for (let round = 0; round < DISCOVERY_ROUNDS_MAX && !this.#closed; round += 1) {
       const before = this.#membership
       await this.observeAll()
-      const awaited = [...this.#named.values()].flatMap(({ moreToTell }) => moreToTell ?? [])
+      const awaited = [...this.#named.values()].flatMap(({ moreToTell }) => moreToTell ?? []).filter((each) => !this.#awaited.has(each))
+      for (const each of awaited) this.#awaited.add(each)
       await Promise.all(awaited)
       // Without an agreed list, a member's words for the others depend on who is known.
       const hasNews = awaited.length > 0 || (this.#options.engine.forgetsMembers === true && this.#membership !== before)

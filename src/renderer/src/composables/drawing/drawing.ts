@@ -27,7 +27,7 @@ export function followsOf(observations: readonly NodeObservation[]): readonly { 
 export type ProcessStates = ReadonlyMap<string, NodeProcessState>
 
 /** What is drawn of a member. */
-export const DRAWN = ['id', 'name', 'role', 'fence', 'reachability', 'stale', 'voter', 'half', 'place', 'fedBy', 'domain', 'isDeposed', 'isRefilling'] as const
+export const DRAWN = ['id', 'name', 'role', 'fence', 'reachability', 'stale', 'voter', 'half', 'place', 'fedBy', 'domain', 'isDeposed', 'isUnobserved', 'isRefilling'] as const
 type Drawn = Pick<TopologyNode, (typeof DRAWN)[number]>
 
 export function glyphOf(node: Drawn, processes: ProcessStates): Glyph {

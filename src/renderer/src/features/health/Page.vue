@@ -40,7 +40,7 @@ const recent = computed(() => (declared.value ?? recentRows(percentile.value)).f
 const [rows, coming] = [useReported(props.clusterId, () => recent.value), useReported(props.clusterId, () => COMING_ROWS)]
 const reported = computed(() => [...rows.value, ...coming.value])
 const { titleOf } = useVitalWords(props.clusterId)
-const unreported = computed(() => new Intl.ListFormat(locale.value, { style: 'narrow' }).format([...recent.value, ...(declared.value ? [] : COMING_ROWS)].filter((row) => !reported.value.includes(row)).map(titleOf)))
+const unreported = computed(() => new Intl.ListFormat(locale.value, { style: 'narrow' }).format((declared.value?.filter(({ own }) => own) ?? [...recent.value, ...COMING_ROWS]).filter((row) => !reported.value.includes(row)).map(titleOf)))
 const range = useTimeRange(spanMs, props.clusterId)
 const { events, marks } = useMarks(props.clusterId, range)
 
