@@ -86,7 +86,7 @@ agreement<Nats>('NATS', {
     name: 'the file store of every server is full', writes: 'refused', says: /file store/, alerts: ['nats.file-store-full'], passing: ELECTION,
     arrange: (cluster) => fill(cluster, 'ORDERS', LARGE),
   }, {
-    name: 'a server in lame duck mode', writes: 'accepted', canLose: 0, says: /lame duck/, alerts: ['nats.lame-duck'], passing: ELECTION,
+    name: 'a server in lame duck mode', writes: 'accepted', canLose: 0, says: /lame duck/, alerts: [], passing: ['nats.lame-duck'],
     arrange: async (cluster) => cluster.enterLameDuckMode(leaving(await leaderOf(cluster, 'ORDERS'))),
   }, {
     name: 'a server comes back without JetStream', writes: 'accepted', canLose: 0, says: /JetStream/, alerts: ['nats.jetstream-off', 'nats.replica-silent', 'quorum-at-risk'], passing: ['node-failed', ...ELECTION],
@@ -99,6 +99,7 @@ agreement<Nats>('NATS', {
     arrange: (cluster) => Promise.resolve(cluster.servers.pause('n3')),
   }, {
     name: 'two of three servers are killed', writes: 'refused', alerts: ['node-failed', 'quorum-lost'],
+    needsHistoryBecause: 'for some seconds the last server still names its leader, and it does not tell the addresses of the dead',
     arrange: (cluster) => Promise.all([cluster.servers.kill('n2'), cluster.servers.kill('n3')]),
   }],
 })

@@ -121,7 +121,9 @@ agreement<RabbitMq>('RabbitMQ', {
     arrange: () => Promise.resolve(), fail: async (cluster) => cluster.servers.kill(await leaderOfOrders(cluster)),
   }, {
     name: 'a node is drained', writes: 'accepted', canLose: 0, says: IS_CURRENT ? /maintenance mode/ : /./, alerts: ['rabbitmq.member-stopped'],
-    arrange: (cluster) => cluster.tool('rabbitmq-upgrade', THIRD, 'drain'), restore: (cluster) => cluster.tool('rabbitmq-upgrade', THIRD, 'revive'),
+    needsHistoryBecause: 'the node takes no new connections, so nothing is known of its classic queue',
+    arrange: (cluster) => declare(cluster, 'kept', CLASSIC, THIRD).then(() => cluster.tool('rabbitmq-upgrade', THIRD, 'drain')),
+    restore: (cluster) => cluster.tool('rabbitmq-upgrade', THIRD, 'revive').then(() => removeExtra(cluster)),
   }, {
     name: 'two of three nodes are killed', writes: 'refused', alerts: ['node-failed', 'quorum-lost'],
     arrange: (cluster) => Promise.all([cluster.servers.kill(SECOND), cluster.servers.kill(THIRD)]),

@@ -69,7 +69,7 @@ export const RULES: readonly EngineRule[] = [{
     },
   },
 }, {
-  code: 'rabbitmq.commits-stuck', severity: 'critical', limit: null, isEffect: true, pendingForMs: 0, source: 'Quorate',
+  code: 'rabbitmq.commits-stuck', severity: 'critical', limit: null, pendingForMs: 0, source: 'Quorate',
   words: {
     en: {
       title: 'Queue does not commit', says: 'Queues that {name} leads have not committed their last entries for 10 s: {detail}.',
