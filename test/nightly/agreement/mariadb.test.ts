@@ -86,11 +86,13 @@ const REPLICATION: readonly Situation<MariadbCluster>[] = [{
   name: 'the only semi-synchronous replica hangs',
   async arrange(cluster) {
     await reconfigure(cluster, 3, 'SET GLOBAL rpl_semi_sync_slave_enabled = 0')
+    await cluster.sql(1, 'SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC')
     cluster.servers.pause('m2')
   },
   async restore(cluster) {
     cluster.servers.resume('m2')
     await cluster.catchUp(2, 1)
+    await cluster.sql(1, 'SET GLOBAL rpl_semi_sync_master_wait_point = DEFAULT')
   },
   writes: 'refused', says: /semi-synchronous/, alerts: ['mariadb.semi-sync-wait', 'node-failed'],
 }, {

@@ -6,12 +6,10 @@ import { isUnknown } from '../../../src/core/observation'
 import { openCanary } from '../../../src/main/console/engines/mariadb'
 import { GaleraCluster, hasGalera } from '../../integration/engines/support/galera'
 import { commandsOfReadme, hasMariadb, MariadbCluster, MONITOR, NUMBERS, type MariadbServers } from '../../integration/engines/support/mariadb'
-import { PATIENCE_MS } from '../../integration/engines/support/servers'
 import { watch } from '../../integration/engines/support/watched'
 import { runHere } from '../../integration/support/command-here'
 import { startConsole, value } from '../../integration/support/console'
 import { makeCertificates } from '../../integration/support/etcd-cluster'
-import { until } from '../../integration/support/until'
 
 /** What the first step that fails says; '' if none fails. */
 async function refusalOf(target: Target): Promise<string> {
@@ -110,7 +108,7 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     }
     await cluster.hold(1, 'FLUSH TABLES WITH READ LOCK')
     const blocked = canary.write()
-    await until('the canary to wait', PATIENCE_MS, () => cluster.sql(1, "SELECT 1 FROM information_schema.processlist WHERE state = 'Waiting for backup lock' AND user = 'quorate_canary'"))
+    await cluster.untilRow(1, "SELECT 1 FROM information_schema.processlist WHERE state = 'Waiting for backup lock' AND user = 'quorate_canary'")
     await cluster.release(1)
     expect(await blocked).toBeNull()
     await cluster.sql(1, 'DROP TABLE quorate.canary')
@@ -182,6 +180,25 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     await cluster.follow(3, 1)
     await watched.untilWell()
   })
+})
+
+test.skipIf(!hasMariadb())('one look at a ring needs only SLAVE MONITOR, from either side', async () => {
+  const cluster = await MariadbCluster.start()
+  onTestFinished(() => cluster.close())
+  await cluster.sql(1, `SET GLOBAL rpl_semi_sync_master_enabled = 0; REVOKE REPLICATION MASTER ADMIN ON *.* FROM ${MONITOR.user}`)
+  await cluster.sql(3, 'STOP SLAVE')
+  await cluster.untilStatus(1, 'Slaves_connected', '1')
+  await cluster.catchUp(2, 1)
+  await cluster.follow(1, 2)
+  for (const n of [1, 2]) await cluster.sql(n, `SET GLOBAL read_only = 0; SET gtid_domain_id = ${n}; INSERT INTO shop.orders VALUES (${n})`)
+  const said = async (n: number) => (({ code, stdout }) => [code, stdout])(await observe(cluster, cluster.endpoint(n)))
+  for (const n of [1, 2]) expect(await said(n)).toEqual([0, expect.stringContaining('take writes and follow each other')])
+  await cluster.sql(2, 'STOP SLAVE')
+  for (const n of [1, 2]) expect((await said(n))[1]).toContain('Split brain')
+  await cluster.sql(2, 'START SLAVE')
+  await cluster.servers.kill('m2')
+  await cluster.untilStatus(1, 'Slave_running', 'OFF')
+  expect((await said(1))[1]).toContain('Writes go on.')
 })
 
 describe.skipIf(!hasGalera())('Galera, whose members announce no address', () => {

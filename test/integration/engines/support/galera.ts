@@ -1,8 +1,7 @@
 /** Three members of MariaDB with Galera on loopback. They begin with copies of one data folder, so none needs a full state transfer. */
 import { chmodSync } from 'node:fs'
-import { until } from '../../support/until'
 import { commandsOfReadme, COPIER, MariadbServers, NUMBERS, SHOP } from './mariadb'
-import { installed, PATIENCE_MS } from './servers'
+import { installed } from './servers'
 
 const PROVIDER = '/usr/lib/galera/libgalera_smm.so'
 
@@ -49,7 +48,7 @@ export class GaleraCluster extends MariadbServers {
     await cluster.sql(1, `${COPIER}; ${commandsOfReadme('CREATE USER quorate ')} ${commandsOfReadme('GRANT SLAVE')} ${SHOP}`)
     await cluster.untilStatus(2, 'Slaves_connected', '0')
     await cluster.connectTo(2, 1)
-    await until('m2 to have the shop', PATIENCE_MS, () => cluster.sql(2, "SELECT 1 FROM mysql.user WHERE user = 'app'"))
+    await cluster.untilRow(2, "SELECT 1 FROM mysql.user WHERE user = 'app'")
     return cluster
   }
 

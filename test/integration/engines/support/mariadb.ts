@@ -16,6 +16,7 @@ const APP = { user: 'app', password: 'writes' }
 export const SHOP = `CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIMARY KEY AUTO_INCREMENT); GRANT INSERT ON shop.* TO ${APP.user} IDENTIFIED BY '${APP.password}'`
 export const COPIER = "GRANT REPLICATION SLAVE ON *.* TO copier IDENTIFIED BY 'copies'"
 const BLOCKED_AFTER_SECONDS = '2'
+const SLEEPER = "SELECT id FROM information_schema.processlist WHERE state = 'User sleep'"
 const SMALL = ['--innodb-buffer-pool-size=16M', '--innodb-log-file-size=8M', '--key-buffer-size=128K', '--aria-pagecache-buffer-size=1M', '--innodb-flush-log-at-trx-commit=0', '--debug-no-sync']
 const README = path.join(import.meta.dirname, '../../../../src/main/console/engines/mariadb/README.md')
 
@@ -54,11 +55,11 @@ export class MariadbServers {
   /** Runs statements in a session that then stays, with its locks, until `release`. */
   async hold(n: number, statements: string): Promise<void> {
     void this.sql(n, `${statements}; SELECT SLEEP(${PATIENCE_MS / 1_000})`).catch(() => undefined)
-    await until(`m${n} to run ${statements}`, PATIENCE_MS, () => this.#sleeper(n))
+    await this.untilRow(n, SLEEPER)
   }
 
   async release(n: number): Promise<void> {
-    await this.sql(n, `KILL ${await this.#sleeper(n)}`)
+    await this.sql(n, `KILL ${await this.sql(n, SLEEPER)}`)
   }
 
   /** A node of Galera leaves the view in order. */
@@ -71,13 +72,17 @@ export class MariadbServers {
   async restart(n: number, ...options: string[]): Promise<void> {
     await this.shutDown(n)
     this.#start(n, [...(this.#options.get(n) ?? []), ...options])
-    await until(`m${n} to start`, PATIENCE_MS, () => this.sql(n, 'SELECT 1').catch(() => ''))
+    await this.untilRow(n, 'SELECT 1')
   }
 
   /** Makes a server a replica of another. */
   async connectTo(n: number, source: number, channel = ''): Promise<void> {
     await this.sql(n, `CHANGE MASTER '${channel}' TO MASTER_HOST = '127.0.0.1', MASTER_PORT = ${this.port(source)}, MASTER_USER = 'copier', MASTER_PASSWORD = 'copies',
       MASTER_USE_GTID = current_pos, MASTER_CONNECT_RETRY = 1; START SLAVE '${channel}'`)
+  }
+
+  async untilRow(n: number, query: string): Promise<void> {
+    await until(`a row at m${n} for ${query}`, PATIENCE_MS, async () => (await this.sql(n, query).catch(() => '')) !== '')
   }
 
   async status(n: number, name: string): Promise<string> {
@@ -113,10 +118,6 @@ export class MariadbServers {
   protected run(n: number, options: readonly string[]): void {
     this.#options.set(n, options)
     this.#start(n, options)
-  }
-
-  #sleeper(n: number): Promise<string> {
-    return this.sql(n, "SELECT id FROM information_schema.processlist WHERE state = 'User sleep'")
   }
 
   #start(n: number, options: readonly string[]): void {
