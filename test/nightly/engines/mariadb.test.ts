@@ -26,7 +26,7 @@ async function canaryAt(cluster: MariadbServers, n: number, user = 'quorate_cana
   onTestFinished(() => { canary.close() })
   return canary
 }
-const CANARY_SETUP = ['CREATE DATABASE', 'CREATE TABLE', 'CREATE USER quorate_canary', 'GRANT INSERT'].map(commandsOfReadme).join('\n')
+const CANARY_SETUP = ['CREATE DATABASE', 'CREATE TABLE', 'CREATE USER quorate_canary', 'GRANT SELECT'].map(commandsOfReadme).join('\n')
 
 /** Passes connections on from 127.0.0.2, because a server never blocks 127.0.0.1. `isCut`: it passes nothing on, and keeps them open. */
 async function relayTo(port: number) {

@@ -32,15 +32,15 @@ export const questionOf = ({ greeting }: Expected, host: string): string =>
 
 /**
  * "MySQL 9.6.0" if this is the first packet of MySQL or of a fork such as Percona Server; else null. After protocol 10 and the version come 13
- * bytes and the capabilities, whose lowest bit MariaDB clears, whatever version it claims.
+ * bytes and the capabilities, whose lowest bit is CLIENT_MYSQL. Other servers of this protocol clear it, or begin their version with 5.5.5.
  */
 export function mysqlIn(bytes: Buffer): string | null {
-  const [, version, suffix = '', flags = '\0'] = /^.{3}\0\n(\d{1,3}\.\d{1,3}\.\d{1,3})([ -~]*)\0.{13}(.)/s.exec(bytes.toString('latin1')) ?? []
-  return version === undefined || suffix.includes('MariaDB') || flags.charCodeAt(0) % 2 === 0 ? null : `MySQL ${version}`
+  const [, version, flags = '\0'] = /^.{3}\0\n(?!5\.5\.5-)(\d{1,3}\.\d{1,3}\.\d{1,3})[ -~]*\0.{13}(.)/s.exec(bytes.toString('latin1')) ?? []
+  return version === undefined || flags.charCodeAt(0) % 2 === 0 ? null : `MySQL ${version}`
 }
 
 export const unsupported = (endpoint: string, server: string): Trouble =>
-  troubleOf('wrong-engine', 'unknown', 'status', `${endpoint} runs ${server}, which is not supported.`, 'Of this family, Quorate reads only MariaDB.')
+  troubleOf('wrong-engine', 'unknown', 'status', `${endpoint} runs ${server}, which is not supported.`, 'Give the address of a supported engine.')
 
 const isMysql = (greeting: Greeting): greeting is { readonly kind: 'other'; readonly what: `MySQL ${string}` } =>
   greeting.kind === 'other' && greeting.what.startsWith('MySQL ')
@@ -179,7 +179,7 @@ export async function examineTransport(expected: Expected, endpoint: string, { t
   const greeting = await greet(expected, endpoint, stream.value, host, tls)
   socket.value.destroy()
   if (!greeting.ok) return end(greeting.trouble)
-  // A proxy in front of MariaDB may greet as MySQL, so a driver of that protocol still gets its turn.
+  // A proxy may greet as MySQL, so a driver of that protocol still gets its turn.
   if (isMysql(greeting.value) && expected.otherSchemes?.includes('mysql') !== true) return end(unsupported(endpoint, greeting.value.what), greeting.value)
   const silent = tls === null && greeting.value.kind === 'silent'
   const expectsTls = greeting.value.kind === 'expects-tls' || (silent && (await speaksTls(dialled, timeoutMs)))

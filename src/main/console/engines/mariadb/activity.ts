@@ -35,7 +35,7 @@ export class Activity {
       }),
     }, this.#now())
     const paused = rates['mariadb.flow-control']
-    return { ...rates, ...(paused !== undefined && { 'mariadb.flow-control': Math.min(1, Math.round(100 * paused) / 100) }) } as Metrics
+    return { ...rates, ...(paused !== undefined && { 'mariadb.flow-control': Math.min(1, Math.round(100 * paused) / 100) }) }
   }
 
   /** Call it once in each poll. A first poll cannot tell a stall from a busy moment, so it then asks for a second one. */

@@ -20,7 +20,7 @@ import { MARIADB } from './description'
 import { galeraAnswer } from './galera'
 import { replicationAnswer, type Replication } from './replication'
 import { versionOf, type Round } from './server'
-import { reportsFor, upstreamOf, type Reports } from './topology'
+import { reportsFor, upstreamOf, type Report, type Reports } from './topology'
 
 export { openCanary } from './canary'
 
@@ -49,7 +49,7 @@ class MariadbSession implements Session {
   #reports: Reports = new Map()
   #position: string | null = null
   #wasCommitLocked = false
-  #hasAskedAgain = false
+  #hasMissedReport = false
   #weight = 1
 
   constructor(line: Line) {
@@ -86,8 +86,9 @@ class MariadbSession implements Session {
     const waitState = await this.#waitState(client, server, isQuiet)
     const { isStalled, moreToTell } = this.#activity.stall(server.rpl_semi_sync_master_wait_sessions > 0, server.rpl_semi_sync_master_yes_tx)
     const round = { ...asked, isStalled, isCommitLocked, waitState, sourceStatus: this.#activity.sourceStatus(sources ?? []) }
+    const before = this.#reports.get(server.server_id)
     const answer = replicationAnswer({ server, sources: sources ?? [], replicas, galera }, round, this.#reports)
-    const more = moreToTell ?? this.#askAgain(server.server_id, asked.known)
+    const more = moreToTell ?? (this.#needsAnotherPoll(server.server_id, before, asked.known) && Promise.resolve())
     return { ...answer, ...(more && { moreToTell: more }) }
   }
 
@@ -126,13 +127,17 @@ class MariadbSession implements Session {
     return v.parse(v.nullable(waitsSchema), await optional(client.query(QUESTIONS.waits)))?.[0]?.state ?? null
   }
 
-  /** Once: makes a first look poll again if a server that decides on this one's role or data had not answered before it. */
-  #askAgain(id: string, known: readonly KnownMember[]): Promise<void> | undefined {
-    const { server, sourceIds = [] } = this.#reports.get(id) ?? {}
+  /**
+   * Servers answer in any order, and judge by each other's reports. So a first look polls again if this report has changed, and once if one that
+   * decides on this server's role or data was missing.
+   */
+  #needsAnotherPoll(id: string, before: Report | undefined, known: readonly KnownMember[]): boolean {
+    const { server, sourceIds = [], isPrimary } = this.#reports.get(id) ?? {}
+    if (before !== undefined && (before.isPrimary !== isPrimary || before.sourceIds.join() !== sourceIds.join())) return true
     const deciding = server?.read_only === true && sourceIds.length === 0 ? known.map((each) => each.id) : upstreamOf(sourceIds, this.#reports)
-    if (this.#hasAskedAgain || !known.some((member) => deciding.includes(member.id) && !this.#reports.has(member.id))) return undefined
-    this.#hasAskedAgain = true
-    return Promise.resolve()
+    if (this.#hasMissedReport) return false
+    this.#hasMissedReport = known.some((member) => deciding.includes(member.id) && !this.#reports.has(member.id))
+    return this.#hasMissedReport
   }
 
   async #signIn(): Promise<Client> {
