@@ -118,7 +118,8 @@ function describeState(info: ClusterInfo, state: SandboxState): string {
   const left = state.formerHosts?.map((host) => `Warning: ${host} was out of reach, so a former member may still be there. Removing the cluster clears it, if the host is back.`) ?? []
   const unsafe = state.shards?.commit === 'three-phase' ? [`Warning: ${THREE_PHASE_WARNING}`] : []
   const faults = state.faults.map((fault) => `  ${fault.id}: ${describeFault(fault)}`)
-  return [`${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}${state.shards ? ', sharded' : ''}): ${state.phase}`, columns(rows), ...crowdedHosts(state.protocol, state.nodes, state.options), ...unsafe, ...left, ...(state.isGone ? ['Another console has removed this cluster from its hosts. Remove it here too.'] : []), ...(faults.length === 0 ? [] : ['Faults in force', ...faults])].join('\n')
+  const phase = state.nodes.every((node) => node.state === 'unknown') ? 'unknown' : state.phase
+  return [`${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}${state.shards ? ', sharded' : ''}): ${phase}`, columns(rows), ...crowdedHosts(state.protocol, state.nodes, state.options), ...unsafe, ...left, ...(state.isGone ? ['Another console has removed this cluster from its hosts. Remove it here too.'] : []), ...(faults.length === 0 ? [] : ['Faults in force', ...faults])].join('\n')
 }
 
 export async function status(dataDirectory: string, name: string | undefined, ssh: GivenSshOptions): Promise<Outcome> {

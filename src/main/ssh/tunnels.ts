@@ -46,6 +46,8 @@ export class Tunnels {
   private readonly network: Routes
   private readonly host: string
   private reaching: Promise<Result<Connection, ReachCode>> | null = null
+  /** From then on a connection that is being fetched is no sign of trouble. */
+  private wasReached = false
   private failed: { readonly error: Failure<ReachCode>; readonly pauseMs: number; readonly untilMs: number; readonly checks: number } | null = null
 
   constructor(network: Routes, host: string) {
@@ -56,7 +58,7 @@ export class Tunnels {
   /** Why the host is not reached. */
   private get failure(): Failure<ReachCode> | null {
     if (this.failed !== null) return this.failed.error
-    return this.reaching === null ? null : { code: 'not-reached', message: `${this.host} has not answered yet.`, hint: 'The connection to it is being made.' }
+    return this.reaching === null || this.wasReached ? null : { code: 'not-reached', message: `${this.host} has not answered yet.`, hint: 'The connection to it is being made.' }
   }
 
   /** Connects to the host, or gives the connection that is there. */
@@ -70,6 +72,7 @@ export class Tunnels {
     const { checks } = this.network
     const reached = process.platform === 'win32' ? NO_FILES : await this.network.connect(this.host)
     const pauseMs = this.failed === null ? LIMITS.pauseMs : Math.min(2 * this.failed.pauseMs, LIMITS.pauseMsMax)
+    this.wasReached ||= reached.ok
     this.failed = reached.ok ? null : { error: reached.error, pauseMs, untilMs: performance.now() + pauseMs, checks }
     return reached
   }

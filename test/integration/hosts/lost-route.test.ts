@@ -42,6 +42,8 @@ describe.skipIf(!mayHaveHosts())('a cluster behind a jump host', () => {
       expect(alerts, cut).toEqual([['not-observed', saying('jump1')]])
       expect(new Set((await changesOf(client, clusterId, fromMs)).map(({ reachability }) => reachability)), cut).toEqual(new Set(['ok', 'tunnel-down']))
       expect(await eventsOf(client, { clusterId, fromMs, kinds: ['quorum-lost', 'fault-node-ended'] }), cut).toEqual([])
+      const [incident] = value(await client.call('incidents.list', { clusterId, fromMs, toMs: null, limit: 1 }))
+      expect(incident, cut).toMatchObject({ cause: 'not-observed', cost: { leaderlessMs: 0 } })
     }
 
     // The route works, so the silence is the member's own.

@@ -21,7 +21,8 @@ function askingThrough(tunnel: Tunnel, endpoint: string, ask: Member['ask']): Me
     const found = outcome.ok ? null : await check()
     // A request that began while the route was broken had less than its time.
     const cause = found ?? lastBreak
-    lastBreak = found
+    // After a failure the tunnel waits a while before it connects again.
+    lastBreak = !outcome.ok && tunnel.failure?.isBehindHost === false ? cause : found
     if (outcome.ok) return outcome
     if (cause !== null) return { ok: false, trouble: fromBreak(cause) }
     return tunnel.failure === null ? outcome : { ok: false, trouble: fromTunnel(endpoint, tunnel.via, tunnel.failure) }

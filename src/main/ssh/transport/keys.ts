@@ -45,8 +45,10 @@ export interface Offer {
   readonly onlySsh: string | null
 }
 
-/** `skipped` hears of each key file that is there and cannot be used. */
-export async function offeredKeys(settings: HostSettings, questions: Questions, skipped: (why: string) => void): Promise<Offer> {
+/** Hears of each key file that cannot be used. */
+export type Skipped = (why: string, isMissing?: boolean) => void
+
+export async function offeredKeys(settings: HostSettings, questions: Questions, skipped: Skipped): Promise<Offer> {
   const files: Key[] = []
   let foreign: string | null = null
   for (const file of settings.identityFiles) {
@@ -93,10 +95,10 @@ const parsed = (content: Buffer): ParsedKey | null => {
 const USUAL_FILE = /[\\/]\.ssh[\\/]id_(rsa|dsa|xmss|ecdsa|ecdsa_sk|ed25519|ed25519_sk)$/
 
 /** Null if there is no private key that can be used; 'foreign' if only the system's `ssh` can read it. */
-async function keyInFile(file: string, host: string, questions: Questions, skipped: (why: string) => void): Promise<Key | 'foreign' | null> {
+async function keyInFile(file: string, host: string, questions: Questions, skipped: Skipped): Promise<Key | 'foreign' | null> {
   if (file.endsWith('.pub')) return null
   const found = await stat(file).catch(() => null)
-  if (found === null) return (USUAL_FILE.test(file) || (await readKeyFile(`${file}.pub`)) !== null || skipped(`${file} does not exist.`), null)
+  if (found === null) return (USUAL_FILE.test(file) || (await readKeyFile(`${file}.pub`)) !== null || skipped(`${file} does not exist.`, true), null)
   if (found.size > SSH_LIMITS.keyFileBytesMax) return (skipped(`${file} is too large for a key.`), null)
   if (process.platform !== 'win32' && (found.mode & 0o077) !== 0) return (skipped(`${file} can be read by others than its owner. Run: chmod 600 ${file}`), null)
   const content = await readFile(file).catch(() => null)

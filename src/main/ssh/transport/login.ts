@@ -3,7 +3,7 @@ import type { AuthHandlerMiddleware, NextAuthHandler, Prompt } from 'ssh2'
 import type { Questions } from '../connection'
 import { SSH_LIMITS } from '../limits'
 import type { HostSettings } from '../settings'
-import { offeredKeys, type Offer } from './keys'
+import { offeredKeys, type Offer, type Skipped } from './keys'
 
 export interface LoginOptions {
   readonly settings: HostSettings
@@ -14,7 +14,7 @@ export interface LoginOptions {
   readonly onlySsh: (what: string) => boolean
   /** What is tried next; null if nothing is left. */
   readonly trying: (what: string | null) => void
-  readonly skipped: (why: string) => void
+  readonly skipped: Skipped
   /** A person is being asked (true) or has answered (false). */
   readonly waiting: (isAsked: boolean) => void
 }

@@ -88,7 +88,7 @@ class Hop {
           onlySsh: (what) => this.handOn(what),
           methodsLeft: () => this.methodsLeft,
           trying: (what) => this.trying(what),
-          skipped: (why) => this.unusable(why),
+          skipped: (why, isMissing) => this.unusable(why, isMissing),
           waiting: (isAsked) => (isAsked ? clearTimeout(this.deadline) : this.expectWithin(SSH_LIMITS.loginTimeoutMs)),
         }),
       })
@@ -188,8 +188,8 @@ class Hop {
     this.attempt = null
   }
 
-  private unusable(why: string): void {
-    this.attempts.unusable.push(why)
+  private unusable(why: string, isMissing = false): void {
+    if (!isMissing) this.attempts.unusable.push(why)
     this.options.tell({ step: 'login', ok: false, code: null, text: why, hint: null })
   }
 
