@@ -54,8 +54,13 @@ function useCast(clusterId: string) {
 /** Those of the rows that some member reports. While no member answers, they stay as they were. */
 export function useReported(clusterId: string, rows: () => readonly Row[]) {
   const { moment } = useClusterMoment(clusterId)
-  const leftOut = computed<string>((before = '') =>
-    rows().filter(({ id, metric }) => isUnreported(metric, moment.value?.observations ?? []) ?? before.split(' ').includes(id)).map(({ id }) => id).join(' '))
+  /** A metric that only a primary reports is missing in a failover, when its chart matters most. */
+  const seen = new Set<string>()
+  const leftOut = computed<string>((before = '') => rows().filter(({ id, metric, own }) => {
+    const isMissing = isUnreported(metric, moment.value?.observations ?? [])
+    if (own && isMissing === false) seen.add(id)
+    return !seen.has(id) && (isMissing ?? before.split(' ').includes(id))
+  }).map(({ id }) => id).join(' '))
   return computed(() => rows().filter(({ id }) => !leftOut.value.split(' ').includes(id)))
 }
 
