@@ -47,20 +47,22 @@ function costOf({ cost, refusal }: OwnCase): IncidentCost {
 
 const lostWritesOf = ({ losses }: OwnCase): Pick<Incident, 'lostWrites'> => (losses === undefined ? {} : { lostWrites: losses.map(({ finding }) => finding) })
 
-function dependentsInWords({ dependents = [] }: Case): (Sentence | null)[] {
-  return [...Map.groupBy(dependents, ({ kept }) => kept.clusterId).values()].flatMap((all) => {
+const byCluster = ({ dependents = [] }: Case) =>
+  [...new Set(dependents.map(({ kept }) => kept.clusterId))].map((id) => [id, dependents.filter(({ kept }) => kept.clusterId === id)] as const)
+
+function dependentsInWords(owner: Case): Sentence[] {
+  return byCluster(owner).flatMap(([, all]) => {
     const names = { cluster: all[0]?.name ?? '', store: all[0]?.storeName ?? '' }
     const [first, ...rest] = all.flatMap(({ kept }) => writesInWords(kept)).filter((each) => each !== null)
     return first === undefined ? [words('incident.dependent', names)] : [words('incident.dependent.struck', { ...first.parameters, ...names, firstKey: first.key }), ...rest]
   })
 }
 
-function dependentsOf({ dependents = [] }: Case): Pick<Incident, 'dependents'> {
-  const byCluster = Map.groupBy(dependents.map(({ kept }) => kept), ({ clusterId }) => clusterId)
-  const entries = [...byCluster].map(([clusterId, all]) => {
-    const costs = all.map(costOf)
+function dependentsOf(owner: Case): Pick<Incident, 'dependents'> {
+  const entries = byCluster(owner).map(([clusterId, all]) => {
+    const costs = all.map(({ kept }) => costOf(kept))
     const leaderlessSinceMs = costs.find((each) => each.leaderlessSinceMs !== null)?.leaderlessSinceMs ?? null
-    const lostWrites = all.flatMap((each) => lostWritesOf(each).lostWrites ?? [])
+    const lostWrites = all.flatMap(({ kept }) => lostWritesOf(kept).lostWrites ?? [])
     return { clusterId, leaderlessMs: costs.reduce((sum, each) => sum + each.leaderlessMs, 0), leaderlessSinceMs, ...(lostWrites.length > 0 && { lostWrites }) }
   })
   return entries.length === 0 ? {} : { dependents: entries }

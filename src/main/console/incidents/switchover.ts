@@ -97,7 +97,7 @@ export class Switchovers {
     const hasNewLeader = without(now, before).length > 0
     // Commits may wait for a moment after a promotion, until the standbys follow.
     const isSettling = this.phase === 'on-time' && this.change?.isReported === true && this.mark === null && !hasNewLeader
-      && topology.nodes.every(({ id, reachability }) => reachability === 'ok' || !before.includes(id))
+      && atMs - (this.change.untilMs ?? 0) <= LIMITS.aftermathMs && topology.nodes.every(({ id, reachability }) => reachability === 'ok' || !before.includes(id))
     if (this.change?.untilMs !== null && before.length > 0 && (hasNewLeader || !goesOn) && !isSettling) {
       this.change = { before, sinceMs: atMs, untilMs: null, isPlanned: false, isReported: false }
     }
