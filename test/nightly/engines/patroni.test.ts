@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { positionLabel } from '../../../src/core/observation'
 import { openCanary } from '../../../src/main/console/engines/patroni'
@@ -7,6 +8,7 @@ import { Relays } from '../../integration/engines/support/relays'
 import { PATIENCE_MS } from '../../integration/engines/support/servers'
 import { watch, type Seen } from '../../integration/engines/support/watched'
 import { runHere } from '../../integration/support/command-here'
+import { derivationOf, startConsole, value } from '../../integration/support/console'
 import { makeCertificates } from '../../integration/support/etcd-cluster'
 import { temporaryFolder } from '../../integration/support/folders'
 
@@ -33,6 +35,27 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     expect(await observe(`patroni://127.0.0.1:${port}`)).toMatchObject({ code: 0, stdout: expect.stringContaining('2 standbys follow') as string })
   })
 
+  test('a console that has lost the database password reads Patroni, with one alert until it is given again', async () => {
+    await watchedWell()
+    const [folder, passwordFile] = [temporaryFolder(), cluster.servers.file('password', MONITOR.password)]
+    const first = await startConsole(folder)
+    const login = ['--db-user', MONITOR.user, '--db-password-file', passwordFile]
+    expect(await runHere('cluster', 'attach', `patroni://${cluster.endpointOf('p1')}`, 'shop', ...login, '--data', folder)).toMatchObject({ code: 0 })
+    await first.service.stop()
+    expect(spawnSync('grep', ['-r', MONITOR.password, folder]).status).toBe(1)
+
+    const { client } = await startConsole(folder)
+    const clusterId = value(await client.call('clusters.list', {}))[0]?.id ?? ''
+    const seen = async () => ({
+      state: (await derivationOf(client, clusterId)).state,
+      alerts: value(await client.call('health.list', { clusterId, resolvedSinceMs: 0, limit: 100 })).flatMap(({ code, phase }) => (phase === 'firing' ? [code] : [])),
+    })
+    await expect.poll(seen, { timeout: PATIENCE_MS }).toEqual({ state: 'quorate', alerts: ['patroni.db-password'] })
+    expect(value(await client.call('engines.target', { clusterId })).secretsHeld).toBe('missing')
+    value(await client.call('engines.authenticate', { clusterId, target: { ...cluster.target(), dbAuth: MONITOR } }))
+    await expect.poll(seen, { timeout: PATIENCE_MS }).toEqual({ state: 'quorate', alerts: [] })
+  })
+
   test('a scheduled switchover, a pending restart and a pause are told', async () => {
     const watched = await watchedWell()
     const [leader, [candidate = '']] = [await cluster.leader(), await cluster.standbys()]
@@ -40,7 +63,7 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     await cluster.call('PATCH', '/config', { postgresql: { parameters: { max_connections: 120 } } })
     await watched.untilSeen('both', having('patroni.switchover', 'patroni.pending-restart'))
     await cluster.call('PATCH', '/config', { pause: true })
-    await watched.untilSaid(/Automatic failover is paused\.$/)
+    await watched.untilSaid(/nobody can take over\. Automatic failover is paused\./)
     const { stdout } = await observe(`patroni://${cluster.endpointOf('p1')}`)
     for (const words of [`A switchover is scheduled: 2099-01-01T00:00:00+00:00, ${leader} → ${candidate}.`, 'Patroni is paused', 'needs a restart', `${leader} holds it`]) expect(stdout).toContain(words)
     await cluster.call('DELETE', '/switchover')
@@ -130,6 +153,14 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     const [endpoint, files] = [secure.endpointOf('p1'), ['--ca', tls.ca, '--cert', tls.clientCertificate, '--key', tls.clientKey]]
     await secure.leader()
     expect((await observe(`patronis://${endpoint}`, ...files)).stdout).toContain('p1 leads (timeline 1)')
+    const login = [...files, '--db-user', MONITOR.user, '--db-password-file', secure.servers.file('password', MONITOR.password), '--json']
+    const withLogin = async (): Promise<string> => (await observe(`patronis://${endpoint}?sslmode=verify-full`, ...login)).stdout
+    expect(await withLogin()).toContain('does not speak TLS')
+    for (const [name, setting] of [['ssl_cert_file', '../../api.pem'], ['ssl_key_file', '../../api.key'], ['ssl', 'on']] as const) {
+      await secure.sql('p1', `alter system set ${name} = '${setting}'`)
+    }
+    await secure.sql('p1', 'select pg_reload_conf()')
+    await expect.poll(withLogin, { timeout: PATIENCE_MS }).not.toContain('patroni.db-login')
     expect((await observe(`patroni://${endpoint}`)).stderr).toContain('expects TLS')
     expect((await observe(`patronis://${endpoint}`, '--ca', tls.ca)).stderr).toContain('asks for a client certificate')
     expect((await observe(`patronis://${cluster.endpointOf(await cluster.leader())}`, ...files)).stderr).toContain('does not speak TLS')

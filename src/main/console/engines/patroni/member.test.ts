@@ -21,12 +21,12 @@ async function listen(answer: (part: Buffer, socket: Socket) => void) {
 }
 
 async function playedMember(name: string, own: string, store: () => string) {
-  const state = { own, hangs: false }
+  const state = { own, hangs: false, isCutOff: false }
   const api = await listen((part, socket) => {
     const page = part.includes('GET /patroni') ? state.own : part.includes('GET /cluster') ? store() : config()
-    if (!state.hangs) socket.end(`HTTP/1.0 200 OK\r\n\r\n${page}`)
+    if (!state.hangs && !state.isCutOff) socket.end(`HTTP/1.0 200 OK\r\n\r\n${page}`)
   })
-  const database = await listen((part, socket) => socket.write(part.length === 8 ? 'N' : part[0] === 0 ? ASKS_PASSWORD : REJECTS))
+  const database = await listen((part, socket) => state.isCutOff || socket.write(part.length === 8 ? 'N' : part[0] === 0 ? ASKS_PASSWORD : REJECTS))
   const entry = (role: string, more = {}) => listed(name, role, { api_url: `http://127.0.0.1:${api.port}/patroni`, host: '127.0.0.1', port: database.port, ...more })
   return { state, api, database, entry }
 }
@@ -69,6 +69,16 @@ test.each(['after a first answer', 'at a first look'])('a REST API that is late 
   if (when === 'after a first answer') await look()
   p1.state.hangs = true
   expect(await look()).toMatchObject({ writes: 'accepted', codes: ['patroni.api-silent'], canLose: 1 })
+}, 30_000)
+
+test('a leader that is out of sight is no outage while it holds the lock', async () => {
+  const { p1, p2, store, look } = await playedCluster()
+  await look()
+  p1.state.isCutOff = true
+  expect(await look()).toMatchObject({ writes: 'unknown', codes: ['not-observed'] })
+  store.members = [p2.entry('replica')]
+  p2.state.own = standby({ cluster_unlocked: true })
+  expect(await look()).toMatchObject({ writes: 'refused' })
 }, 30_000)
 
 test('a primary that runs on without Patroni beside its successor is a split brain', async () => {
