@@ -32,7 +32,9 @@ describe.skipIf(!redisInstalled())('Redis Cluster', () => {
     // The replica holds back until the outage has been seen.
     const killedAtMs = Date.now()
     await redis.configure('cluster-replica-no-failover', 'yes')
-    await redis.breakOne()
+    await redis.kill(primary)
+    await watched.untilFiring('no-leader')
+    await redis.beQuick()
     await watched.untilFiring('redis.cluster-down')
     await watched.untilSaid(/^Writes have (been )?stopped.*The cluster is down, by the word of 5 of the 5 members/)
     await redis.beLenient()
