@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { positionLabel, unknown, type Position } from '../../../../core/observation'
 import { ARCHIVER, IDLE_SLOT, P1, P1_COPYING, P1_DIVERGED, P1_SLOT_LOST, P1_WAITING, P1_WITHOUT_P2, P2, P2_PROMOTED, P2_WITH_DIVERGED, P3, P3_CUT_OFF, settingsWith } from './answers.fixture'
-import { local, NOW, seen, WELL } from './seen.fixture'
+import { local, NOW, seen, WELL, type Servers } from './seen.fixture'
 
 test('an idle standby that has caught up has no time lag, which is not 0', () => {
   expect(seen(WELL)).toMatchObject({
@@ -114,13 +114,13 @@ test.each([
 })
 
 test('a promoted standby reports the fork point in the timeline that it followed', () => {
-  const forkOf = (...steps: Parameters<typeof seen>) => seen(...steps).answers[0]?.said.groups[0]?.forkedAt
+  const forkOf = (...steps: Servers[]) => seen(...steps).answers[0]?.said.groups[0]?.forkedAt
   const third = { ...P2_PROMOTED, primary: { ...P2_PROMOTED.primary, timeline: '00000003' } }
   const fork = { unit: 'bytes', lineage: `${P1.systemId}/1`, value: 0x900860n, notation: 'lsn' }
   expect([forkOf(local(P2_PROMOTED)), forkOf(WELL, local(third)), forkOf(WELL)]).toEqual([fork, fork, undefined])
 })
 
 test('cluster_name is suggested only if all members share it', () => {
-  const nameOf = (servers: Parameters<typeof seen>[0]) => seen(servers).answers[0]?.clusterName
+  const nameOf = (servers: Servers) => seen(servers).answers[0]?.clusterName
   expect([nameOf(WELL), nameOf(local(...[P1, P2].map((each) => ({ ...each, clusterName: 'ledger' }))))]).toEqual([undefined, 'ledger'])
 })

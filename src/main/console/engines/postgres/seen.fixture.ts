@@ -13,7 +13,7 @@ import { RULES } from './rules'
 export const NOW = 1_798_224_847_314
 const inWords = (sentence: Sentence): string => say(sentence, sentencesOfRules(RULES, 'en'))
 /** What answers at each endpoint. */
-type Servers = Readonly<Record<string, unknown>>
+export type Servers = Readonly<Record<string, unknown>>
 export const local = (...answers: readonly (Readonly<Record<string, unknown>> & { readonly port: number })[]): Servers => Object.fromEntries(answers.map((each) => [`127.0.0.1:${each.port}`, each]))
 export const WELL = local(P1, P2, P3)
 
