@@ -10,6 +10,7 @@ const CAUSES = [
   { kind: 'tunnel-down', cause: 'cause.tunnel', advice: 'advice.check-tunnel' },
   { kind: 'auth-failed', cause: 'cause.credentials', advice: 'advice.check-credentials' },
   { kind: 'unidentified', cause: 'cause.unidentified', advice: 'advice.other-address' },
+  { kind: 'unread', cause: 'cause.unread', advice: 'advice.check-route' },
   { kind: 'unreachable', cause: 'cause.route', advice: 'advice.check-route' },
 ] as const
 
@@ -20,7 +21,8 @@ function kindOf({ observation }: Voice): (typeof CAUSES)[number]['kind'] {
   if (observation?.lacksSecret) return 'no-secret'
   if (observation?.reachability === 'tunnel-down') return observation.unreachedHost === undefined ? 'tunnel-down' : 'host'
   if (observation?.reachability === 'auth-failed') return 'auth-failed'
-  return observation?.isUnidentified ? 'unidentified' : 'unreachable'
+  if (observation?.isUnidentified) return 'unidentified'
+  return observation?.reachability === 'unknown' ? 'unread' : 'unreachable'
 }
 
 export function notObserved({ survey, state }: { readonly survey: Survey; readonly state?: ClusterState }): HealthIssue[] {
@@ -33,7 +35,7 @@ export function notObserved({ survey, state }: { readonly survey: Survey; readon
   const isWhole = state !== 'no-quorum' && !survey.voices.some(({ answering }) => answering)
   return [{
     key: 'not-observed', code: 'not-observed', severity: isWhole ? 'critical' : 'warning', clusterId: survey.moment.clusterId, nodeIds: unseen.map(({ id }) => id), by: [CONSOLE],
-    sentence: about(`issue.not-observed.${kind}`, named, kind === 'host' ? { hosts } : {}), cause, advice,
-    ...(kind === 'unreachable' && !isWhole && { pendingForMsMin: DETECTED_WITHIN_MS }),
+    sentence: about(`issue.not-observed.${kind}`, named, kind === 'host' ? { hosts } : kind === 'unread' ? { reason: named[0]?.observation?.reason ?? '' } : {}), cause, advice,
+    ...((kind === 'unreachable' || kind === 'unread') && !isWhole && { pendingForMsMin: DETECTED_WITHIN_MS }),
   }]
 }

@@ -74,10 +74,12 @@ async function observeMembers({ target, ifAsked }: AddressTarget, options: Obser
 }
 
 const HOW_TO_SIGN_IN = 'A user is named with --user NAME, and a password comes from --password-file FILE or QUORATE_PASSWORD.'
+const TRY_ANOTHER = 'The state of the cluster is unknown: give the address of another member.'
 
 async function whyNobody(engine: Engine, target: Target, tunnels: Tunnels | null): Promise<Failure | null> {
   const probed = await probe(engine, target, Date.now, tunnels)
   const failure = probed.ok ? probed.value.failure : probed.error
+  if (failure?.code === 'unreachable' && target.endpoints.length === 1) return { ...failure, hint: `${failure.hint ?? ''} ${TRY_ANOTHER}` }
   return failure?.code === 'auth-failed' && target.auth === null ? { ...failure, hint: `${failure.hint ?? ''} ${HOW_TO_SIGN_IN}` } : failure
 }
 
