@@ -66,6 +66,16 @@ export const replicasSchema = rows(v.object({ Server_id: digits, Host: name, Por
 export const namedSchema = rows(v.object({ Variable_name: name, Value: v.nullable(v.string()) }))
 export const clockSchema = v.strictTuple([v.object({ seconds: v.pipe(name, v.toNumber()) })])
 
+export interface Replication {
+  readonly server: v.InferOutput<typeof replicationSchema>
+  /** One for each server that it is set to follow. */
+  readonly sources: readonly Source[]
+  /** Null if the user may not list them. */
+  readonly replicas: v.InferOutput<typeof replicasSchema> | null
+  /** Null unless the server is also a node of Galera. */
+  readonly galera: Galera | null
+}
+
 export const NO_SPACE = 'Waiting for someone to free space'
 
 const NAMES = Object.keys({ ...replicationSchema.entries, ...galeraSchema.entries }).map((each) => `'${each}'`).join(', ')

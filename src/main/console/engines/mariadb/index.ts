@@ -13,12 +13,12 @@ import { noRights, tooOld, trouble, TroubleError } from '../trouble'
 import { Activity } from './activity'
 import {
   clockSchema, commitLockProbe, galeraSchema, namedSchema, optionsSchema, QUESTIONS, replicasSchema, replicationSchema, sourcesSchema, waitsSchema,
-  type Galera, type Server, type Source,
+  type Galera, type Replication, type Server, type Source,
 } from './answers'
 import { Client, unless, type Refusal } from './connection'
 import { MARIADB } from './description'
 import { galeraAnswer } from './galera'
-import { replicationAnswer, type Replication } from './replication'
+import { replicationAnswer } from './replication'
 import { versionOf, type Round } from './server'
 import { reportsFor, upstreamOf, type Report, type Reports } from './topology'
 

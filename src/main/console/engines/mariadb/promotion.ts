@@ -1,8 +1,7 @@
 /** Why a replica should not be promoted, and where a promoted one forked. Pure. */
 import { isUnknown, type GroupObservation, type Ineligibility } from '../../../../core/observation'
-import { FILTERS } from './answers'
+import { FILTERS, type Replication } from './answers'
 import { furthestOf, gtidsOf, listOf, positionOf, sequenceIn, type Gtid } from './gtid'
-import type { Replication } from './replication'
 import { upstreamOf, type Report, type Reports } from './topology'
 import { innodbReadOnlyBy } from './writes'
 

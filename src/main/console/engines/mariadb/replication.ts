@@ -1,5 +1,4 @@
 /** From the answers of a primary or a replica to its observation. A member's id is its server id. */
-import type * as v from 'valibot'
 import { isUnknown, type GroupObservation, type PeerObservation, type Reading } from '../../../../core/observation'
 import type { Answer } from '../engine'
 import { MEMBERS_MAX } from '../limits'
@@ -7,7 +6,7 @@ import { memberAt, type KnownMember } from '../membership'
 import { lagWith, logWith, NOT_REPORTED } from '../said'
 import { splitEndpoint } from '../transport'
 import type { Trail } from '../went-back'
-import { endpointNamed, nameAt, type Galera, type replicasSchema, type replicationSchema, type Source } from './answers'
+import { endpointNamed, nameAt, type Replication, type Source } from './answers'
 import { addressOf, channelReadings, lagMetric, receives, replicates, sourceIdOf } from './channels'
 import { countsOf, furthestOf, gtidsOf, labelOf, listOf, positionOf, sequenceIn, writerOf, type Gtids } from './gtid'
 import { forkOf, gapOf, ineligibilityOf } from './promotion'
@@ -21,16 +20,6 @@ const WAITS_FOR_GOOD_MS = 3_600_000
 const SHORT_WAIT_MS = 10_000
 /** The report of another server counts as current for this long. */
 const CURRENT_MS = 10_000
-
-export interface Replication {
-  readonly server: v.InferOutput<typeof replicationSchema>
-  /** One for each server that it is set to follow. */
-  readonly sources: readonly Source[]
-  /** Null if the user may not list them. */
-  readonly replicas: v.InferOutput<typeof replicasSchema> | null
-  /** Null unless the server is also a node of Galera. */
-  readonly galera: Galera | null
-}
 
 /** The channel that counts for who follows whom. */
 const mainOf = (sources: readonly Source[]): Source | undefined => sources.find(receives) ?? sources[0]

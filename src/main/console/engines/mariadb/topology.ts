@@ -4,7 +4,7 @@
  */
 import type { Ineligibility } from '../../../../core/observation'
 import type { KnownMember } from '../membership'
-import type { Replication } from './replication'
+import type { Replication } from './answers'
 
 export interface Report {
   readonly name: string
