@@ -1,7 +1,7 @@
 /** What a single look claims of a message broker whose members say these things. */
+import { sentencesOfRules } from '../../../contract/engines'
 import { silentObservation, type NodeObservation } from '../../../core/observation'
-import { DEFAULT_THRESHOLDS, derive } from '../../../core/observe'
-import { inWords } from '../words'
+import { DEFAULT_THRESHOLDS, derive, say } from '../../../core/observe'
 import type { Expected } from './engine'
 import { saidWith } from './said'
 
@@ -16,5 +16,5 @@ export function claimsOf({ rules }: Expected, members: Readonly<Record<string, S
   const expected = Object.keys(members).map((id) => ({ id, name: id, endpoint: '', voter: true }))
   const thresholds = { ...DEFAULT_THRESHOLDS, isSingleLook: true as const, engineRules: Object.fromEntries(rules.map((rule) => [rule.code, rule])) }
   const { writes, state, need, margin, sentence, issues, groups } = derive({ clusterId: 'c', atMs: 0, observations, expected }, 0, thresholds)
-  return { writes, state, need, canLose: margin.canLose, sentence: inWords(sentence), issues: [...new Set(issues.map(({ code }) => code))].sort(), groups }
+  return { writes, state, need, canLose: margin.canLose, sentence: say(sentence, sentencesOfRules(rules, 'en')), issues: [...new Set(issues.map(({ code }) => code))].sort(), groups }
 }
