@@ -42,7 +42,7 @@ const nodeOrNone = v.pipe(v.nullish(name, ''), v.transform((each) => each || nul
 /** Some versions write an empty list as ''. */
 const nodeNames = v.fallback(v.optional(fewOf(nodeName), []), [])
 /** Undefined if the page does not have it. An empty one may be written as a list. */
-const definition = v.fallback(v.optional(v.object({ overflow: word, 'max-length': figure, 'max-length-bytes': figure })), {})
+const definition = v.optional(v.fallback(v.object({ overflow: word, 'max-length': figure, 'max-length-bytes': figure }), {}))
 
 const node = v.object({
   name: nodeName, running: v.boolean(), being_drained: flag, partitions: v.optional(fewOf(name), []),

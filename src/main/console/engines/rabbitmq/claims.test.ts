@@ -29,7 +29,7 @@ function seen(list: readonly object[], { down, drained, statistics = [], gauges 
     const kept = new QueueGroups()
     const { groups = [], readings = [] } = times.map((nowMs) => kept.after({
       self, nowMs, isListOld: false, nodes, checks, khepri: NAMES, nodeCount: NAMES.length,
-      list: { value: queueListOf(v.parse(SCHEMAS.queues, list)), askedAtMs: nowMs }, gauges: { value: gaugePageOf(gauges(self)), askedAtMs: nowMs },
+      list: { value: queueListOf(v.parse(SCHEMAS.queues, JSON.parse(JSON.stringify(list)))), askedAtMs: nowMs }, gauges: { value: gaugePageOf(gauges(self)), askedAtMs: nowMs },
       statistics: new Map(v.parse(SCHEMAS.statistics, statistics).map((each) => [keyOf(each), each])),
     })).at(-1) ?? {}
     return { groups, readings: [...readings, ...readingsOf(self, nodes, { alarms: [] })] }
