@@ -39,6 +39,7 @@ const TESTS = [
   command('mariadbd', 'mariadb-server'),
   command('/usr/lib/galera', 'galera-4'),
   command('strace', 'strace'),
+  command('garbd', 'galera-arbitrator-4'),
   command('rsync', 'rsync'),
   command('promtool', 'promtool', 'prometheus'),
   command('prometheus', 'prometheus'),

@@ -231,6 +231,8 @@ function notKnown(survey: Survey, margin: QuorumMargin, earlier: Earlier): Sente
   const rejecting = survey.voters.filter(({ stale, observation }) => !stale && observation?.reachability === 'auth-failed')
   if (rejecting.length > 0) return about('state.unknown.rejected', rejecting)
   const unidentified = survey.voices.filter(({ observation }) => observation?.isUnidentified && observation.reachability !== 'tunnel-down')
+  const unread = unidentified.find(({ observation }) => observation?.reachability === 'unknown')?.observation?.reason
+  if (unread !== undefined) return sentence('state.unknown.unread', { reason: unread })
   if (unidentified.length > 0) return about('state.unknown.unidentified', unidentified)
   const answers = [...earlier.answeredAtMs.values()]
   for (const { observation } of survey.voices) if (observation?.reachability === 'ok') answers.push(observation.atMs)
@@ -242,7 +244,7 @@ function notKnown(survey: Survey, margin: QuorumMargin, earlier: Earlier): Sente
   return sentence('state.unknown.last-seen', { forMs, lastKey: `last.${earlier.lastSeen}` })
 }
 
-const NAMING_THE_CAUSE = ['state.unknown.no-secret', 'state.unknown.rejected', 'state.unknown.unidentified']
+const NAMING_THE_CAUSE = ['state.unknown.no-secret', 'state.unknown.rejected', 'state.unknown.unidentified', 'state.unknown.unread']
 
 export function sentenceOf(findings: Findings): Sentence {
   const { survey, state, margin, earlier } = findings

@@ -21,8 +21,8 @@ function kindOf({ observation }: Voice): (typeof CAUSES)[number]['kind'] {
   if (observation?.lacksSecret) return 'no-secret'
   if (observation?.reachability === 'tunnel-down') return observation.unreachedHost === undefined ? 'tunnel-down' : 'host'
   if (observation?.reachability === 'auth-failed') return 'auth-failed'
-  if (observation?.isUnidentified) return 'unidentified'
-  return observation?.reachability === 'unknown' ? 'unread' : 'unreachable'
+  if (observation?.reachability === 'unknown') return 'unread'
+  return observation?.isUnidentified ? 'unidentified' : 'unreachable'
 }
 
 export function notObserved({ survey, state }: { readonly survey: Survey; readonly state?: ClusterState }): HealthIssue[] {
