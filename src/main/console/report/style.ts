@@ -16,7 +16,7 @@ h1{margin:4px 0 8px;font-size:22px;line-height:1.3}h2{margin:32px 0 8px;padding-
 h3{margin:16px 0 4px;font-size:14px;break-after:avoid}p{margin:4px 0}.summary{font-size:16px}.note,dt,th,footer{color:var(--faint)}.note,footer,figure p{font-size:12px}
 dl{display:grid;grid-template-columns:max-content 1fr;gap:4px 20px;margin:16px 0}dd{margin:0}footer{margin-top:32px}
 table{width:100%;margin-top:12px;border-collapse:collapse}th,td{padding:4px 16px 4px 0;border-bottom:1px solid var(--line);text-align:left;vertical-align:top}
-th{font-weight:500}td:not(:last-child){width:1%;white-space:nowrap}tr,figure{break-inside:avoid}
+th{font-weight:500;white-space:nowrap}td:not(:last-child){width:1%;white-space:nowrap}tr,figure{break-inside:avoid}
 .figures{display:grid;grid-template-columns:repeat(auto-fill,minmax(var(--least),1fr));gap:16px 20px}.topologies{--least:200px;grid-template-columns:repeat(auto-fit,minmax(200px,1fr))}
 .topologies svg{max-height:230px}.charts{--least:310px}figure{margin:0}figcaption{margin-bottom:8px;font-weight:600}
 svg{display:block;width:100%;overflow:visible}text{fill:var(--text);font-size:12px}text.faint{fill:var(--faint);font-size:11px}

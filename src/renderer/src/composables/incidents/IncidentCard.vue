@@ -52,6 +52,8 @@ function noteOf({ alertId, atMs }: IncidentPart): string {
   return [names && !props.brief && t('incidents.by', { names }), t(alert.silencedUntilMs === null ? 'incidents.alert.firing' : 'incidents.alert.silenced')].filter(Boolean).join(' · ')
 }
 
+/** The card of a stack is shown for several clusters, so it says in which one the cause lies. */
+const storeName = computed(() => props.incident.dependents && clusters.byId(props.incident.clusterId)?.name)
 const clusterOf = ({ clusterId = props.incident.clusterId }: IncidentPart): string => (props.incident.dependents && clusters.byId(clusterId)?.name) ?? ''
 
 function open(atMs: number, clusterId = props.incident.clusterId): void {
@@ -94,7 +96,7 @@ async function acknowledge(): Promise<void> {
   <article ref="card" class="card" :class="[standing, { brief }]" tabindex="-1" :data-incident="incident.id" :aria-label="words.head(incident)">
     <div class="top">
       <IncidentMark class="mark" :standing="standing" :size-px="16" />
-      <h2><time>{{ format.when(incident.sinceMs) }}</time> {{ words.head(incident) }}</h2>
+      <h2><time>{{ format.when(incident.sinceMs) }}</time> {{ storeName && `${storeName} · ` }}{{ words.head(incident) }}</h2>
       <p v-if="incident.what.length > 1">{{ words.rest(incident) }}</p>
       <p class="life faint tabular">
         <Badge v-if="standing === 'silenced'" tone="unknown">{{ silentUntilMs < Infinity ? t('incidents.silentUntil', { when: words.short(silentUntilMs) }) : t('incidents.alert.silenced') }}</Badge>
