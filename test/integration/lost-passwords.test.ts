@@ -1,14 +1,17 @@
 import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import path from 'node:path'
 import { json } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
 import { RedisSentinel } from './engines/support/redis-sentinel'
-import { redisInstalled } from './engines/support/redis-servers'
+import { MONITOR, redisInstalled } from './engines/support/redis-servers'
+import { runHere } from './support/command-here'
 import { derivationOf, startConsole, untilState, value } from './support/console'
 import { temporaryFolder } from './support/folders'
 
-test.skipIf(!redisInstalled())('a console that restarts without its passwords sends one alert, and records no outage', async () => {
+test.skipIf(!redisInstalled())('a console that restarts without its passwords sends one alert, records no outage, and takes them again', async () => {
   const redis = await RedisSentinel.start()
   onTestFinished(() => redis.close())
   const sent: string[] = []
@@ -28,4 +31,12 @@ test.skipIf(!redisInstalled())('a console that restarts without its passwords se
   expect(sent).toEqual([expect.stringContaining('Quorate lacks the password or key')])
   expect(await derivationOf(client, clusterId)).toMatchObject({ writes: 'unknown', issues: [{ code: 'not-observed', severity: 'critical' }] })
   expect(value(await client.call('incidents.list', { clusterId, fromMs: 0, toMs: null, limit: 10 }))).toMatchObject([{ cause: 'not-observed', cost: { leaderlessMs: 0, leaderlessSinceMs: null } }])
+
+  const file = path.join(temporaryFolder(), 'password')
+  const attach = (password: string) => {
+    writeFileSync(file, password)
+    return runHere('cluster', 'attach', `redis://${redis.target().endpoints.join()}`, 'cache', '--user', MONITOR.user, '--password-file', file, '--data', data)
+  }
+  expect([(await attach('wrong')).code, (await attach(MONITOR.password)).stdout]).toEqual([5, 'cache has its credentials again.\n'])
+  await untilState(client, clusterId, 'quorate')
 })

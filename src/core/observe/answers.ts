@@ -89,7 +89,7 @@ function whoLeads(survey: Survey, { reigns }: Beginnings): Sentence {
 
 /** Names the host or zone, if all of its voters are silent and no others. */
 function whoIsSilent(survey: Survey, silent: readonly Voice[]): Sentence {
-  const reasons = new Set(silent.map(({ stale, observation }) => (stale || observation === null ? 'unknown' : silenceOf(observation))))
+  const reasons = new Set(silent.map(({ stale, observation }) => (stale || observation === null || observation.reachability === 'tunnel-down' ? 'unknown' : silenceOf(observation))))
   const [reason] = reasons.size === 1 ? reasons : ['unknown']
   for (const kind of silent.length > 1 && reason !== 'stopped' && reason !== 'damaged' ? (['host', 'domain'] as const) : []) {
     const place = silent[0]?.[kind]

@@ -41,7 +41,7 @@ function nodeFailed({ survey }: IssueInput): HealthIssue[] {
     return [{
       key: `node-failed:${voice.id}`, code: 'node-failed' as const, severity: 'warning' as const,
       clusterId: survey.moment.clusterId, nodeId: voice.id, by: [CONSOLE],
-      sentence: sentence('issue.node-failed', { name: voice.name, whyKey: `reachability.${why}` }),
+      sentence: sentence('issue.node-failed', { name: voice.name, whyKey: `reachability.${why === 'tunnel-down' ? 'reported-down' : why}` }),
       cause: CAUSE_OF[why] ?? 'cause.hangs-or-cut-off', advice: look,
     }]
   })

@@ -51,14 +51,28 @@ async function suggestions(client: ConsoleClient, newId: string): Promise<string
   return lines.join('')
 }
 
+/** Repeating `attach` gives a console the secrets that a restart has lost. Null if no cluster of that name lacks any. */
+async function renewSecrets(client: ConsoleClient, name: string, target: Target): Promise<Outcome | null> {
+  const listed = await client.call('clusters.list', {})
+  const cluster = listed.ok ? listed.value.find((each) => each.name === name && each.kind === target.engine) : undefined
+  const held = cluster && (await client.call('engines.target', { clusterId: cluster.id }))
+  if (cluster === undefined || !held?.ok || held.value.secretsHeld !== 'missing') return null
+  const endpoints = [...new Set([...target.endpoints, ...held.value.target.endpoints])]
+  const renewed = await client.call('engines.authenticate', { clusterId: cluster.id, target: { ...target, endpoints } }, PATIENT)
+  return renewed.ok ? told(`${cluster.name} has its credentials again.`, cluster) : failed(renewed.error)
+}
+
 export function attachAddress(dataDirectory: string, { target: given, ifAsked }: AddressTarget, name: string | undefined, ssh: GivenSshOptions): Promise<Outcome> {
   const target = withFullPaths(given)
   const attach = (): Promise<Outcome> => withConsole(dataDirectory, async (client) => {
     const auth = ifAsked !== undefined && (await asksForPassword(client, target)) ? ifAsked : target.auth
-    const attached = await client.call('engines.attach', { name: name ?? `${target.engine ?? ''} ${target.endpoints[0] ?? ''}`.slice(0, CLUSTER_NAME_CHARACTERS_MAX), target: { ...target, auth } }, PATIENT)
+    const called = name ?? `${target.engine ?? ''} ${target.endpoints[0] ?? ''}`.slice(0, CLUSTER_NAME_CHARACTERS_MAX)
+    const renewed = await renewSecrets(client, called, { ...target, auth })
+    if (renewed !== null) return renewed
+    const attached = await client.call('engines.attach', { name: called, target: { ...target, auth } }, PATIENT)
     if (!attached.ok) return failed(attached.error)
     const held = await client.call('engines.target', { clusterId: attached.value.id })
-    const warning = held.ok && held.value.secretsHeld === 'memory' ? '\nThis console has no secret store. After a restart it asks for the password again.' : ''
+    const warning = held.ok && held.value.secretsHeld === 'memory' ? '\nThis console has no secret store. After a restart, repeat this command to give it the password again.' : ''
     return told(`${attached.value.name} is attached: ${attached.value.engine}.${warning}${await dbLoginWarning(client, target)}${await suggestions(client, attached.value.id)}`, attached.value)
   }, { onlyLooks: true })
   // What these two options allow is written down by a first connection from here, and then holds for the console too.
