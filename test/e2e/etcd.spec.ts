@@ -24,10 +24,11 @@ test('etcd is attached, loses its leader, and says so itself', async ({ quorate 
     const leader = await leaderOf(page)
     const term = await termOf(page)
 
-    // A small chart opens its row of the Health page, and another row folds for it.
-    await page.getByRole('link', { name: /^Answer time/ }).press('Enter')
+    // A small chart opens its row of the Health page. Opening a seventh row folds another.
+    await page.getByRole('link', { name: /^Entries to apply/ }).press('Enter')
     const health = page.getByRole('table', { name: 'Health of the members' })
-    await expect(health.getByRole('button', { name: 'Answer time', expanded: true })).toBeFocused()
+    await expect(health.getByRole('button', { name: 'Entries to apply', expanded: true })).toBeFocused()
+    await health.getByRole('button', { name: 'Answer time', expanded: false }).press('Enter')
     await expect(health.getByRole('button', { expanded: true })).toHaveCount(6)
     await expect(health.getByRole('row', { name: /^Memory/ })).toHaveText(/(MiB.*){3}/)
     await expect(health.getByRole('row', { name: /^Database/ })).toContainText('of 2.00 GiB quota; no clear trend')

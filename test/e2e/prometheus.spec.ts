@@ -32,6 +32,7 @@ test('charts reach back with a Prometheus and say so, and the settings tell of a
     await page.screenshot({ path: screenshotPath('prometheus-check') })
     await page.getByRole('button', { name: 'Save' }).click()
     await page.getByRole('radio', { name: '7 d' }).click()
+    await page.getByRole('button', { name: 'Memory', expanded: false }).click()
     await expect(page.locator('[data-label="Memory"][data-borrowed]')).toBeVisible()
     await expect(page.getByText(`Shaded: data of Prometheus at 127.0.0.1:${port}`)).toBeVisible()
     await page.screenshot({ path: screenshotPath('prometheus-charts') })
