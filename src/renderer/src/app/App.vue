@@ -19,7 +19,7 @@ function told({ failure, ...toast }: Toast): ToastMessage {
 const messages = computed(() => toasts.messages.map(told))
 const words = shallowRef(uiWords(props.i18n))
 provide(UI_WORDS, words)
-watch(useEngines(), (engines) => learnRules(engines.flatMap(({ rules }) => rules)))
+watch(useEngines(), (engines) => learnRules(engines.flatMap(({ rules }) => rules)), { immediate: true })
 useTheme(() => (system.settingsLoaded ? system.settings.theme : recalled().theme))
 watch(
   () => (system.settingsLoaded ? system.settings : null),
