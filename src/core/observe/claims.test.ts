@@ -67,6 +67,11 @@ describe('writes', () => {
     expect(seen(voters)).toMatchObject({ writes: 'refused', codes: ['e.alarm!'], text: 'Writes have stopped. Alarm.' })
   })
 
+  test('a full queue does not hide that another has no leader', () => {
+    const queues = BROKERS.map((id) => ({ ...broker(id, [{ ...queueWord(id, 0), ...full[0] }, queueWord(id, 1, { leaderId: null })]), ...(id === 'mq1' && full[1]) }))
+    expect(seen(queues).codes).toEqual(['no-leader!', 'e.full!'])
+  })
+
   test('a cluster that is read-only by design is well', () => {
     expect(seen(trio({ writesRefused: 'e.mirror' }, { readings: [{ rule: 'e.mirror' }] }))).toMatchObject({
       writes: 'refused', isReadOnly: true, need: 'well', codes: [], text: 'Read-only by design. n1 leads (timeline 2). 2 standbys follow; can lose 2. It is a mirror.',

@@ -125,7 +125,7 @@ export function deriveAll(census: Census, asOfMs: number, thresholds: Thresholds
     ...foldedIssues(census, derivedOf, writing.length), ...issuesOf({ ...worst.group, survey, links: topology.links }, 'members'), ...vitalIssuesOf(survey, earlier.vitals),
   ], thresholds)
   const verdicts = [...census.cohorts].flatMap(([each, [first]]) => (writing.length === 0 || (first !== undefined && takesWrites(first.kind)) ? [each] : []))
-  const issues = withRefusals(found, verdicts.map(({ refusal }) => refusal))
+  const issues = withRefusals(found, verdicts)
   const state = stateOfAll(census, survey)
   const whole = withWrites({ ...worst, earlier: { ...worst.earlier, strainedSinceMs: earlier.strainedSinceMs } }, found, writesOfAll(verdicts.map(({ writes }) => writes)))
   const needWith = (all: readonly HealthIssue[]): Need => {

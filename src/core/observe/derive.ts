@@ -32,7 +32,7 @@ function asCluster(group: Derived): ClusterDerivation {
   const { survey, earlier } = group
   const topology = topologyOf(survey)
   const found = besideOtherWriters(withoutExplained([...issuesIn(group, topology.links), ...vitalIssuesOf(survey, earlier.vitals)], survey.thresholds), survey)
-  const [derived, issues] = [withWrites(group, found), withRefusals(found, [refusingRule(survey)])]
+  const [derived, issues] = [withWrites(group, found), withRefusals(found, [{ state: group.group.state, refusal: refusingRule(survey) }])]
   const sentence = withNotes(sentenceIn(derived, issues), findingsOf(derived, issues), survey)
   return { clusterId: survey.moment.clusterId, atMs: survey.nowMs, ...inFull(derived), need: needIn(derived, issues), sentence, topology, issues, groups: [] }
 }

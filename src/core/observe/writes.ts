@@ -74,14 +74,16 @@ export function canaryInWords(survey: Survey): Sentence[] {
 
 /**
  * Marks the issues by which groups refuse writes, and drops those that only follow from another: one cause raises one alert.
- * `rules` are the groups' reasons.
+ * `groups` are those that take writes, each with the rule by which it refuses them.
  */
-export function withRefusals(issues: readonly HealthIssue[], rules: readonly (string | undefined)[]): HealthIssue[] {
-  const marked = issues.map((issue): HealthIssue => (rules.includes(issue.code) || issue.code === 'canary-refused' ? { ...issue, stopsWrites: true } : issue))
+export function withRefusals(issues: readonly HealthIssue[], groups: readonly { readonly state: MemberState; readonly refusal: string | undefined }[]): HealthIssue[] {
+  const marked = issues.map((issue): HealthIssue => (groups.some(({ refusal }) => refusal === issue.code) || issue.code === 'canary-refused' ? { ...issue, stopsWrites: true } : issue))
   const isRefused = marked.some(({ code, stopsWrites }) => stopsWrites === true && code !== 'canary-refused')
+  // One group's refusal does not explain why another has no leader.
+  const explainsOutage = isRefused && (issues.some(({ stopsWrites }) => stopsWrites) || groups.every(({ state, refusal }) => state !== 'no-quorum' || refusal !== undefined))
   return marked.filter(({ code, key }) => {
     if (code === 'canary-refused') return !isRefused && !marked.some((each) => each.code === 'quorum-lost')
-    return !isRefused || code !== 'no-leader' || key.endsWith('@watchers')
+    return !explainsOutage || code !== 'no-leader' || key.endsWith('@watchers')
   })
 }
 
