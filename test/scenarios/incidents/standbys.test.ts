@@ -60,6 +60,12 @@ describe('blindness', () => {
     expect(cluster.cards()[0]).toContain('Writes stopped. n3 took over in timeline 2.')
   })
 
+  test('a frozen primary is one incident, although it is only out of sight until the others give it up', () => {
+    const cluster = new Standbys().pass(20, { down: { n1: 'timeout' } })
+    expect(cluster.incidents()).toMatchObject([{ cause: 'not-observed' }])
+    expect(cluster.pass(5, { primary: null }).pass(20, { primary: 'n3', timeline: 2n }).incidents()).toMatchObject([{ cause: 'silent', nodeIds: ['n1'] }])
+  })
+
   test('a member that is found dead afterwards is another incident', () => {
     expect(new Standbys().pass(30, lost).pass(20, { down: { n1: 'refused' }, says: {}, primary: null }).incidents())
       .toMatchObject([{ cause: 'not-observed', cost: { leaderlessMs: 0, leaderlessSinceMs: null } }, { cause: 'refused' }])
@@ -94,6 +100,7 @@ describe('lost writes', () => {
   test('at least what the former primary was seen to have beyond the fork point', () => {
     const cluster = failOver(new Standbys().pass(1, { written: bytes(3_048) }))
     expect(cluster.cards()[0]).toContain('lost at least 2 KiB of log that n1 had written and n3 lacks, as seen 500 ms before the failure.')
+    expect(cluster.incidents()[0]?.advice).toBe('advice.save-former-primary')
     // What it writes once it is back is no loss.
     cluster.pass(10, { down: {}, groups: { n1: { role: 'primary', leaderId: 'n1' }, n3: { forkedAt: bytes(1_000) } }, written: bytes(9_000) }).restart(1_000)
     expect(cluster.incidents()[0]?.lostWrites).toEqual([{ ...ids, verdict: 'lost', atLeast: 2_048, unit: 'bytes', seenBeforeMs: 500 }])

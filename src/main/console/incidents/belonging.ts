@@ -15,6 +15,8 @@ const DISTURBING: readonly Family[] = ['member', 'lie', 'network', 'effect', 'pl
 export const SHARED: readonly Family[] = ['space', 'certificate']
 /** What a member that was away or lied brings with it. A flush that a hanging member had begun looks like a slow disk. */
 const OF_A_MEMBER: readonly Family[] = ['member', 'lie', 'network', 'disk', 'planned']
+/** Blindness without a cause on the console's side. */
+const MERELY_SILENT = ['issue.not-observed.unreachable', 'issue.not-observed.unread']
 
 export const DEPENDENCY_DOWN = 'dependency-down'
 
@@ -36,6 +38,10 @@ function goesWithBlindness(holder: Holder, sign: Sign): boolean {
   return !isWhole && isAbout(holder, sign.nodeIds) && Math.abs(sign.sinceMs - holder.kept.sinceMs) <= INCIDENT_LIMITS.aftermathMs
 }
 
+/** A frozen member is only out of sight until the others give it up. */
+const confirmsFailure = (holder: Holder, sign: Sign): boolean =>
+  sign.family === 'member' && MERELY_SILENT.includes(holder.kept.head.sentence.key) && disturbs(holder) && isAbout(holder, sign.nodeIds)
+
 /** A member that was away has come back: what fails on it now is another disturbance. */
 function isBeyond({ kept: { head, wellSinceMs, faultIds }, signs }: Holder, sign: Sign): boolean {
   if (head.family !== 'member' || sign.faultId !== undefined || signs.some(({ isPresent, family }) => isPresent && family === 'member')) return false
@@ -48,7 +54,7 @@ function sharesCause(holder: Holder, sign: Sign): boolean {
   const isTogether = Math.abs(sign.sinceMs - struckAtMs) <= INCIDENT_LIMITS.togetherMs
   const isSameMember = isAbout(holder, sign.nodeIds)
   if (sign.faultId !== undefined) return faultIds.length > 0 && head.cause === sign.cause && isTogether && hasCause(holder)
-  if (isBlind(head)) return isBlind(sign) || (sign.family === 'network' && goesWithBlindness(holder, sign))
+  if (isBlind(head)) return isBlind(sign) || (sign.family === 'network' && goesWithBlindness(holder, sign)) || confirmsFailure(holder, sign)
   if (isBlind(sign)) return (head.family === 'effect' || head.family === 'network' || head.cause === 'silent') && goesWithBlindness(holder, sign)
   if (head.family === 'planned') return sign.family === 'network' && isSameMember
   // The Lab damages no data.

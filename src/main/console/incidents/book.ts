@@ -140,7 +140,9 @@ export class Book {
     if (faultId !== undefined && note(kept.faultIds, faultId)) addPart(kept, { atMs: sinceMs, kind: 'fault', sentence })
     if (alert?.phase === 'firing' && note(kept.alertIds, alert.id)) addPart(kept, { atMs: alert.firedAtMs ?? sinceMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id })
     if (!sign.isPresent || kept.head.family === 'planned') return holder
-    if (rankOf(sign) < kept.head.rank) kept.head = headOf(sign)
+    // A member that was only out of sight has failed after all. What follows belongs to that failure.
+    if (isBlind(kept.head) && sign.family === 'member') Object.assign(kept, { head: headOf(sign), struckAtMs: sinceMs })
+    else if (rankOf(sign) < kept.head.rank) kept.head = headOf(sign)
     else if (rankOf(sign) === kept.head.rank && (sign.cause === kept.head.cause || sign.family === 'member')) kept.head = widened(scene, kept.head, sign)
     return holder
   }

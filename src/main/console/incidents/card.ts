@@ -87,7 +87,8 @@ export function cardOf(kept: Case): Incident {
   return {
     id, clusterId, sinceMs: Math.min(...all.map(({ sinceMs }) => sinceMs)), untilMs: untilMs === Infinity ? null : untilMs,
     need: all.some(({ needsYou }) => needsYou) ? 'needs-you' : 'watch', cause: head.cause, nodeIds: [...head.nodeIds], faultIds: [...faultIds],
-    alertIds: all.flatMap(({ alertIds }) => alertIds), what: what.filter((each) => each !== null), likelyCause: head.likelyCause, advice: head.advice,
+    alertIds: all.flatMap(({ alertIds }) => alertIds), what: what.filter((each) => each !== null), likelyCause: head.likelyCause,
+    advice: kept.losses?.some(({ finding }) => finding.verdict === 'lost') ? 'advice.save-former-primary' : head.advice,
     cost: costOf(kept), parts: parts.sort((one, other) => one.atMs - other.atMs), isSilenced: all.every(({ isSilenced }) => isSilenced),
     counts: Object.fromEntries(INCIDENT_PART_KINDS.map((kind) => [kind, all.reduce((sum, { counts }) => sum + counts[kind], 0)])) as Incident['counts'],
     ...lostWritesOf(kept), ...dependentsOf(kept), ...(partOf !== undefined && { partOf }),
