@@ -41,7 +41,7 @@ describe.skipIf(!etcdInstalled())('settings of attached clusters', () => {
     const rules = value(await client.call('health.rules', { clusterId })).map(({ code }) => code)
     expect(['canary-refused', 'saga-stuck', 'host-disk'].map((code) => rules.includes(code))).toEqual([true, false, false])
 
-    expect((await run('cluster', 'detach', 'store')).code).toBe(0)
+    expect((await run('cluster', 'detach', 'store')).stdout).toContain('shop no longer depends on it')
     await expect.poll(summary).toMatchObject({ quorumMargin: { canLose: 1 } })
     expect((await run('cluster', 'detach', 'shop')).code).toBe(0)
     expect(readFileSync(path.join(data, 'canaries.json'), 'utf8')).not.toContain(clusterId)

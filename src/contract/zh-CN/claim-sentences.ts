@@ -61,6 +61,8 @@ export default {
   'cause.unread': '连接以错误告终。没有证据表明成员发生了故障。',
   'state.unknown.unread': '未知。{reason}',
   'reachability.reported-down': '连不上它的主机，其他成员也与它失去了联系',
+  'advice.save-former-primary': '在原主节点重新启动之前先复制它的数据：重新加入会丢弃只有它才有的写入。',
+  'waits.refuses': '{leader} 需要 {count} 个备节点才接受写入，而能确认的只有 {present} 个（{setting}）。',
   'cause.route': '从本控制台出发的线路可能中断了：VPN、防火墙或跳板机。没有证据表明成员发生了故障。',
   'cause.unidentified': '该服务器已停止，或地址有误。其他成员可能仍在运行。',
   'advice.check-route': '检查从本机出发的线路。若线路正常，从另一台机器检查这些成员。',

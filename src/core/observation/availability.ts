@@ -30,4 +30,6 @@ export interface DependencyStatus {
   readonly writes: Writes
   /** Its margin: negative without a quorum, null if it is not known. */
   readonly canLose: number | null
+  /** It is worse than it was built. */
+  readonly isAtRisk?: true
 }

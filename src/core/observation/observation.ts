@@ -198,6 +198,8 @@ export interface StoreObservation {
 export interface Confirmation {
   readonly count: number
   readonly among: readonly string[]
+  /** The setting by which the primary refuses writes at once, in place of waiting. */
+  readonly refusesBy?: string
 }
 
 /**

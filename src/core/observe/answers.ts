@@ -61,7 +61,8 @@ function isUnrecorded(survey: Survey): boolean {
 }
 
 export function needOf(findings: Findings): Need {
-  const { survey, state, writes, margin } = findings
+  const { survey, writes, margin, limit } = findings
+  const state = findings.state === 'quorate' && (limit?.isAtRisk === true || limit?.canLose === null) ? 'at-risk' : findings.state
   const issue = worstIssue(findings) ?? (survey.thresholds.isSingleLook === true ? heededIn(findings)[0] : undefined)
   const isAsMeant = writes === 'accepted' || isReadOnly(survey)
   if (state !== 'stopped' && !isAsMeant && writes !== 'unknown') return 'needs-you'

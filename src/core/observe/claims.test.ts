@@ -89,7 +89,7 @@ describe('the margin', () => {
 
   test('leaves out a member that is not meant to take over, and stays well', () => {
     expect(seen(barred('priority', 'n3'))).toMatchObject({
-      state: 'quorate', need: 'well', codes: [], canLose: 1, text: 'Writes go on. n1 leads (timeline 2). 2 standbys follow; can lose 1. n3 cannot take over: its priority excludes it (x).',
+      state: 'quorate', need: 'well', codes: [], canLose: 1, text: 'Writes go on. n1 leads (timeline 2). 2 standbys follow; can lose 1. n3 cannot take over: excluded by priority (x).',
     })
   })
 
@@ -112,6 +112,11 @@ describe('the margin', () => {
     const dependency: DependencyStatus = { clusterId: 'c2', name: 'dcs', ...status }
     expect(seen(trio(hasFailsafe ? { hasFailsafe } : {}).map((each) => ({ ...each, dependency })))).toMatchObject({ canLose, text: expect.stringContaining(text) as string })
   })
+})
+
+test('a cluster needs attention if the one that limits its margin is worse than built, or unseen', () => {
+  const needWith = (more: Partial<DependencyStatus>) => seen(trio().map((each) => ({ ...each, dependency: { clusterId: 'c2', name: 'dcs', writes: 'accepted', canLose: 0, ...more } }))).need
+  expect([{}, { isAtRisk: true } as const, { isAtRisk: true, canLose: 1 } as const, { canLose: null }].map(needWith)).toEqual(['well', 'needs-you', 'watch', 'watch'])
 })
 
 describe('blindness is no outage', () => {

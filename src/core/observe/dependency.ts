@@ -8,6 +8,8 @@ import type { HealthIssue, Sentence } from './types'
 export interface MarginLimit {
   readonly canLose: number | null
   readonly sentences: readonly Sentence[]
+  /** The limit is lower than it was built to be. */
+  readonly isAtRisk?: boolean
 }
 
 const dependencyIn = ({ voices }: Survey): DependencyStatus | undefined =>
@@ -24,7 +26,7 @@ export function dependencyLimit(survey: Survey): MarginLimit | null {
   if (dependency.canLose === null) return { canLose: null, sentences: [sentence('margin.dependency.unknown', { name })] }
   const isFailsafe = hasFailsafe(survey)
   const canLose = Math.max(0, dependency.canLose) + Number(isFailsafe)
-  return { canLose, sentences: [sentence(`margin.dependency.${isFailsafe ? 'failsafe' : canLose === 0 ? 'none' : 'more'}`, { name, canLose })] }
+  return { canLose, isAtRisk: dependency.isAtRisk === true, sentences: [sentence(`margin.dependency.${isFailsafe ? 'failsafe' : canLose === 0 ? 'none' : 'more'}`, { name, canLose })] }
 }
 
 export function dependencyInWords(survey: Survey): Sentence[] {

@@ -51,7 +51,8 @@ export function whyPrimaryStopped(survey: Survey): Pick<HealthIssue, 'sentence' 
   const waitsFor = primary?.group?.waitsFor
   if (primary !== undefined && waitsFor !== undefined) {
     const words = { leader: primary.name, count: waitsFor.count, present: waitsFor.among.length }
-    return { code: 'quorum-lost', sentence: sentence('waits.standbys', words), cause: 'cause.standbys-missing', advice: 'advice.restore-standbys' }
+    const why = waitsFor.refusesBy === undefined ? sentence('waits.standbys', words) : sentence('waits.refuses', { ...words, setting: waitsFor.refusesBy })
+    return { code: 'quorum-lost', sentence: why, cause: 'cause.standbys-missing', advice: 'advice.restore-standbys' }
   }
   if (!survey.voters.some(({ answering }) => answering)) return { code: 'quorum-lost', sentence: sentence('waits.nobody'), cause: 'cause.several-down', advice: 'advice.restore-members' }
   const [apart] = survey.voters.flatMap(({ name, group }) => (group?.unattachedSource === undefined ? [] : [{ name, source: group.unattachedSource }]))

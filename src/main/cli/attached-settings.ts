@@ -28,7 +28,7 @@ const identity = ({ id, name, engine }: ClusterInfo) => ({ id, name, engine })
 
 function canaryText(name: string, { isOn, target, isInMemory, result }: CanaryStatus): string {
   if (!isOn) return `The canary of ${name} is off.`
-  const last = result === null ? 'It has not written yet: it waits for a leader that takes writes.'
+  const last = result === null ? 'It is not writing now: it waits for a leader that takes writes.'
     : result.outcome === 'confirmed' ? `Its last write was confirmed in ${result.latencyMs} ms.`
     : result.outcome === 'blocked' ? 'Its last write is blocked.' : `Its last write ${result.outcome === 'failed' ? 'failed' : 'was refused'}: ${result.error}`
   return [`The canary of ${name} is on, and writes ${target}.`, last, ...(isInMemory ? ['This console has no secret store. After a restart, switch the canary on again.'] : [])].join('\n')

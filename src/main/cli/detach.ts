@@ -14,8 +14,13 @@ export const detach = (dataDirectory: string, name: string, deleteHistory: boole
   const found = known.find((each) => each.id === name) ?? known.find((each) => each.name === name)
   const hint = attached.length === 0 ? 'No cluster is attached by its address.' : `These are attached: ${attached.map((each) => each.name).join(', ')}.`
   if (found === undefined) return failed({ code: 'not-found', message: `No attached cluster is called ${name}.`, hint })
+  const dependents = []
+  for (const each of attached) {
+    const dependency = await client.call('dependencies.get', { clusterId: each.id })
+    if (dependency.ok && dependency.value.on === found.id) dependents.push(each)
+  }
   const done = await client.call('engines.detach', { clusterId: found.id, deleteHistory })
   if (!done.ok) return failed(done.error)
-  const text = `${found.name} is detached. Its members were not touched.\n${deleteHistory ? DELETED : KEPT}`
+  const text = `${found.name} is detached. Its members were not touched.\n${deleteHistory ? DELETED : KEPT}${dependents.map((each) => `\n${each.name} no longer depends on it, so its margin leaves it out.`).join('')}`
   return printed(printable(text), EXIT.ok, { cluster: { id: found.id, name: found.name, engine: found.engine }, history: deleteHistory ? 'deleted' : 'kept' })
 }, { onlyLooks: true })

@@ -47,7 +47,7 @@ export class Canaries {
       const { result } = writer
       const sealed = auth?.password ? await this.#ports.secrets.seal(auth.password) : ''
       const saved = result?.outcome === 'failed'
-        ? fail('canary-failed', `The canary cannot write: ${result.error}`, `Check its login, and that it may write ${before.value.target}.`)
+        ? fail('canary-failed', `The canary cannot write: ${result.error}`, `Check its login, and that it may write ${before.value.target}. The engine's page in docs/engines has the commands that set both up.`)
         : this.#ports.attached(clusterId) === null ? NO_CANARY : this.#save(clusterId, { clusterId, user: auth?.user ?? null, sealed })
       if (saved.ok) this.#writers.set(clusterId, writer)
       else writer.close()

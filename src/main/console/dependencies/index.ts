@@ -50,7 +50,7 @@ export class Dependencies {
     if (other === null) return observation
     const derivation = this.#ports.derivationOf(other.id)
     const canLose = derivation === null || derivation.state === 'behind' ? null : derivation.margin.canLose
-    return { ...observation, dependency: { clusterId: other.id, name: other.name, writes: derivation?.writes ?? 'unknown', canLose } }
+    return { ...observation, dependency: { clusterId: other.id, name: other.name, writes: derivation?.writes ?? 'unknown', canLose, ...(derivation?.state === 'at-risk' && { isAtRisk: true }) } }
   }
 
   forget(clusterId: string): void {

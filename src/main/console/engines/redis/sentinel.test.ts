@@ -65,7 +65,7 @@ describe('plain replication', () => {
   test('min-replicas-to-write bounds the margin, and stops writes', async () => {
     const needing = (count: number) => attached(at(27_001), replication().set(at(27_001), server(changed(PRIMARY, { min_slaves_good_slaves: '1' }), [], { replicasToWrite: count })))()
     expect((await needing(1)).derivation.margin.canLose).toBe(0)
-    expect((await needing(2)).text).toMatch(/^Writes have stopped\. .* 2 standbys, and 1 can confirm/)
+    expect((await needing(2)).text).toMatch(/^Writes have stopped\. .* only with 2 standbys, and 1 can confirm \(min-replicas-to-write\)/)
   })
 
   test.each([

@@ -120,7 +120,7 @@ function waitsFor({ info, activity, replicasToWrite }: Asked, peers: readonly Pe
   if (isUnknown(good)) return {}
   const heard = peers.filter(({ flow }) => flow === 'online').sort((one, other) => knownOr(one.lag.silentForMs, 0) - knownOr(other.lag.silentForMs, 0))
   const atLeast = activity.outcomes.NOREPLICAS === 'refused' ? good + 1 : 1
-  return { waitsFor: { count: knownOr(replicasToWrite, atLeast), among: heard.slice(0, good).map(({ id }) => id).sort() } }
+  return { waitsFor: { count: knownOr(replicasToWrite, atLeast), among: heard.slice(0, good).map(({ id }) => id).sort(), refusesBy: 'min-replicas-to-write' } }
 }
 
 /**
