@@ -60,6 +60,11 @@ describe('blindness', () => {
     expect(cluster.cards()[0]).toContain('Writes stopped. n3 took over in timeline 2.')
   })
 
+  test('drops an alert that only waited, once the others report the member up', () => {
+    const { recorder } = new Standbys().pass(1, { down: { n2: 'timeout' } }).pass(30, { says: { n1: { peerStatus: { n2: 'up' } } } })
+    expect(recorder.health.open().map(({ code }) => code)).toEqual(['not-observed'])
+  })
+
   test('a frozen primary is one incident, although it is only out of sight until the others give it up', () => {
     const cluster = new Standbys().pass(20, { down: { n1: 'timeout' } })
     expect(cluster.incidents()).toMatchObject([{ cause: 'not-observed' }])

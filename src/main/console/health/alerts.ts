@@ -42,7 +42,7 @@ export interface AlertStep {
   readonly atMs: number
   readonly issues: readonly HealthIssue[]
   /** Whether enough was heard to tell that this alert's issue is gone. Silence is no recovery. */
-  readonly canTell: (alert: Pick<AlertState, 'nodeId' | 'peerId'>) => boolean
+  readonly canTell: (alert: Pick<AlertState, 'nodeId' | 'peerId' | 'phase'>) => boolean
   /** Stopped on purpose: open alerts end, and none is raised. */
   readonly paused: boolean
   /** Whether an issue comes of something that the user has asked for. Its alert stays pending meanwhile. */

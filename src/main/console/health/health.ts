@@ -131,12 +131,13 @@ export class Health {
     this.members.set(clusterId, topology.nodes)
     this.tick()
     const before = this.books.get(clusterId) ?? EMPTY_BOOK
-    // Losing sight of a member is no recovery from its alerts.
-    const stale = new Set([...topology.nodes.flatMap((node) => (node.stale ? [node.id] : [])), ...(issues.find(({ code }) => code === 'not-observed')?.nodeIds ?? [])])
+    const stale = new Set(topology.nodes.flatMap((node) => (node.stale ? [node.id] : [])))
     const { book, changed, fired } = stepAlerts(before, {
       clusterId, atMs, issues, rules: this.rules.of(clusterId), paused: this.ports.isPaused(clusterId), about: (issue) => this.about(issue),
       isExpected: ({ code, nodeId }) => (code === 'node-failed' ? starting.includes(nodeId ?? '') : starting.length > 0 && OF_ABSENCE.includes(code)),
-      canTell: ({ nodeId, peerId }) => {
+      canTell: ({ nodeId, peerId, phase }) => {
+        // Losing sight of a member is no recovery. An alert that only waited has lost its ground.
+        if (phase === 'firing' && topology.nodes.some(({ id, isUnobserved }) => isUnobserved && (id === nodeId || id === peerId))) return false
         if (nodeId !== null && stale.has(nodeId)) return false
         return peerId !== null ? !stale.has(peerId) : nodeId !== null || state !== 'unknown'
       },
