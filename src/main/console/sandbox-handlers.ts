@@ -171,7 +171,8 @@ export function sandboxHandlers(options: SandboxHandlersOptions): Handlers<typeo
     ...lifeHandlers(options),
     'sandbox.state': ({ clusterId }) => sandbox.state(clusterId),
     'sandbox.node': async ({ clusterId, nodeId, action }) => {
-      const done = await (sandbox.cluster(clusterId)?.act(nodeId, action) ?? sandbox.missing(clusterId))
+      const cluster = await sandbox.untilSeen(clusterId, nodeId)
+      const done = await (cluster?.act(nodeId, action) ?? sandbox.missing(clusterId))
       if (done.ok) onEvent(consoleEvent(isHarm(action) ? 'fault-injected' : 'fault-removed', `event.node-${action}`, about(clusterId, nodeId), { name: nodeId }))
       return done
     },

@@ -46,11 +46,19 @@ describe.skipIf(!mayHaveHosts())('a cluster behind a jump host', () => {
       expect(incident, cut).toMatchObject({ cause: 'not-observed', cost: { leaderlessMs: 0 } })
     }
 
-    // The route works, so the silence is the member's own.
     const leader = leaderOf(await untilState(client, clusterId, 'quorate'))
     const { nodeId = '', host = '' } = (await stateOf(client, clusterId)).nodes.find((each) => each.nodeId !== leader) ?? {}
     const observed = async () => (await momentOf(client, clusterId)).observations.find((each) => each.nodeId === nodeId)
-    value(await client.call('sandbox.node', { clusterId, nodeId, action: 'pause' }))
+    // A command outlasts a short break, and is refused in a long one.
+    const pause = () => client.call('sandbox.node', { clusterId, nodeId, action: 'pause' })
+    hosts.act('freeze', 'jump1')
+    await expect.poll(observed).toMatchObject({ reachability: 'tunnel-down' })
+    expect(await pause()).toMatchObject({ ok: false, error: { message: saying('does not reach jump1') } })
+    const pausing = pause()
+    await stateOf(client, clusterId)
+    hosts.act('thaw', 'jump1')
+    value(await pausing)
+    // The route works, so the silence is the member's own.
     await expect.poll(observed).toMatchObject({ reachability: 'timeout' })
     hosts.act('stop', host)
     await expect.poll(observed).toMatchObject({ reachability: 'tunnel-down', unreachedHost: host })

@@ -1,4 +1,5 @@
 /** The domain: all local clusters of a data directory. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { fail, ok, type Result } from '../../../core/base'
 import type { LoadSettings } from '../../../contract/load'
 import type { Operation } from '../../../contract/operations'
@@ -226,6 +227,13 @@ export class Sandbox {
   /** Its nodes and links are acted on directly; what changes the cluster itself goes through this domain. */
   cluster(clusterId: string): Cluster | undefined {
     return this.entries.get(clusterId)?.cluster
+  }
+
+  /** Returns the cluster once the member is in sight, or the time to connect is over. A late ping, or another console's change, hides it for a moment. */
+  async untilSeen(clusterId: string, nodeId: string): Promise<Cluster | undefined> {
+    const endMs = performance.now() + SANDBOX_LIMITS.connectGraceMs
+    while (this.cluster(clusterId)?.unseen([nodeId]) && performance.now() < endMs) await sleep(SANDBOX_LIMITS.changedObserveEveryMs)
+    return this.cluster(clusterId)
   }
 
   loadOn(clusterId: string): Load | undefined {
