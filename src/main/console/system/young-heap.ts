@@ -1,7 +1,7 @@
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 
 /** Of one half, less a little for headers. Left alone, V8 lets both grow beyond 100 MB while many members answer, and the console gains no speed by that. */
-const YOUNG_HALF_BYTES_MAX = 7.5 * 1024 * 1024
+const YOUNG_HALF_BYTES_MAX = 15.5 * 1024 * 1024
 /** Old objects are collected once they take this much more than after the last collection. On a large machine V8 would wait for four times as much. */
 const OLD_GROWTH_PERCENT = 100
 let isHeld: boolean | null = null
